@@ -49,7 +49,8 @@ internal sealed class AdmissionPlan(IReadOnlyList<WorkRow> rows, DateTimeOffset 
         && !Waiting.Any(row => AdmissionRules.Covers(row, job)) ? job : null;
 
     /// <summary>Returns whether a row comes from an attempt whose job has ended. A call can outlive the attempt that has made it.</summary>
-    public bool IsOrphan(WorkRow row) => row.Links?.Parent is { } parent && !rows.Any(other => other.Seq == parent.Number);
+    public bool IsOrphan(WorkRow row) =>
+        AdmissionRules.IsForJob(row) && row.Links?.Parent is { } parent && !rows.Any(other => other.Seq == parent.Number);
 
     /// <summary>Returns the rows that a new row would remove. Its sender must be allowed to send each of them.</summary>
     public IReadOnlyList<WorkRow> FindCovered(WorkRow change) => _remaining.FindAll(row => AdmissionRules.Covers(change, row));

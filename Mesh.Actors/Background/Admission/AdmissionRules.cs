@@ -40,11 +40,15 @@ internal static class AdmissionRules
         _ => false,
     };
 
-    /// <summary>Returns whether the cancellation of a running job also covers a later row, because that attempt has sent the row.</summary>
-    /// <remarks>A job's own cancellation spares what it enqueues next. A service that the job calls may be stopping the job.</remarks>
+    /// <summary>Returns whether the cancellation of a running job or message also covers a later row, because that attempt has sent the row.</summary>
+    /// <remarks>An attempt's own cancellation spares what it sends next. A service that the attempt calls may be stopping the chain.</remarks>
     public static bool CoversSuccessor(WorkRow cancellation, WorkRow later) =>
-        cancellation is { Kind: WorkKind.Cancellation, Method: CancellationMethods.Job } && later.Links?.Parent is { } parent
+        cancellation.Kind == WorkKind.Cancellation && later.Links?.Parent is { } parent
+        && (IsForJob(later) ? cancellation.Method == CancellationMethods.Job : cancellation.Label == later.Label)
         && (cancellation.Links?.Parent is not { } sender || (sender.IsCallee && !parent.IsCallee));
+
+    /// <summary>Returns whether a row is a job, or the cancellation of a job.</summary>
+    public static bool IsForJob(WorkRow row) => row is { Kind: WorkKind.Job } or { Kind: WorkKind.Cancellation, Method: CancellationMethods.Job };
 
     /// <summary>Returns whether a cancellation does all that an earlier cancellation does.</summary>
     public static bool Repeats(WorkRow cancellation, WorkRow earlier) =>

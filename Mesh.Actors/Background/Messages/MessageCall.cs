@@ -27,6 +27,17 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
         }
     }
 
+    /// <summary>Returns null for a row that can have no successor.</summary>
+    private static AttemptIdentity? Identify(WorkRow row, RunningJob? job)
+    {
+        if (job is null ? row.Label is null : JobKeys.IsGenerated(row.Key.Key))
+        {
+            return null;
+        }
+
+        return new(row.Key.Service, row.Key.Key, new(row.Seq), () => job is { IsCanceled: true }) { IsMessage = job is null, Name = row.Label };
+    }
+
     /// <summary>Returns null if the message is done.</summary>
     private async Task<DeliveryFailure?> CallAsync(
         IAttemptScope context, WorkRow message, KeyChanges changes, RunningTurn turn, FinalFailure? final, RunningJob? job)
@@ -65,11 +76,11 @@ internal sealed class MessageCall(SubscriberDirectory subscribers, ServiceVersio
         statelessCall?.Sends = sends;
         changes.RunningChecks = key.Service == TopicKey.Service ? stored.Checks?.WithFilters(outbox.GetSendFilters()) : null;
         changes.RunningSentAt = key.Service == TopicKey.Service ? message.FindQueueTime(context.Clock.GetUtcNow()) : null;
-        RunningCall.Own?.Job = job is null || JobKeys.IsGenerated(key.Key) ? null : new(key.Service, key.Key, new(message.Seq), () => job.IsCanceled);
+        RunningCall.Own?.Attempt = Identify(message, job);
         var failure = DeliveryFilters.Run(outbox, key, context.Service.Class?.Contract, stored)
             ?? await turn.CallAsync(context.Service, changes, call, context.Settings.MaxPayloadBytes).ConfigureAwait(false);
         statelessCall?.Sends = null;
-        RunningCall.Own?.Job = null;
+        RunningCall.Own?.Attempt = null;
         changes.RunningChecks = null;
         changes.RunningSentAt = null;
         changes.IsRunningOneWayMessage = false;

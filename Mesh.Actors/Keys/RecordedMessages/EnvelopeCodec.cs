@@ -89,7 +89,7 @@ internal static class EnvelopeCodec
         "checks" => call with { Checks = PassedChecks.Parse(value) },
         "due" => call with { Delay = new(value.GetDateTimeOffset()) },
         "reminder" => call with { ReminderCallName = value.GetString() },
-        "parent" => call with { Links = GetLinks(call) with { Parent = value.Deserialize<JobParent>() } },
+        "parent" => call with { Links = GetLinks(call) with { Parent = value.Deserialize<ParentRow>() } },
         "own" => call with { Links = GetLinks(call) with { IsOwn = value.GetBoolean() } },
         "sentAs" => call with { Links = GetLinks(call) with { SentAs = value.GetInt64() } },
         "deletedIn" => call with { Links = GetLinks(call) with { DeletedIn = value.GetInt64() } },

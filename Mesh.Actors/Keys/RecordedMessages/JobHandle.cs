@@ -1,4 +1,3 @@
-using Mesh.Contracts;
 using Mesh.Storage;
 
 namespace Mesh.Keys;
@@ -17,27 +16,11 @@ internal sealed class JobHandle<T>(MessageRecorder recorder, DurableKey key) : I
 
     public void EnqueueAt(DateTimeOffset dueTime, Func<T, ValueTask> call) => Send(call, job => Delay.At(job, dueTime, Now));
 
-    public void Cancel() => recorder.Cancel(key, StoredCall.CreateCancellation(CancellationMethods.Job) with { Links = FindLinks() });
+    public void Cancel() => recorder.Cancel(key, Successors.Link(key, StoredCall.CreateCancellation(CancellationMethods.Job)));
 
     private void Send(Func<T, ValueTask> call, Func<RecordedCall, Delay?> createDelay)
     {
         var job = recorder.Record(call);
-        recorder.Send(key, job, job.ToCall() with { Kind = WorkKind.Job, HasChosenId = true, Delay = createDelay(job), Links = FindLinks() });
-    }
-
-    /// <summary>Names the job with this ID as the parent, if its attempt runs the current code, or waits for it.</summary>
-    /// <remarks>A canceled attempt must neither revive its ID, nor cancel its replacement.</remarks>
-    private RowLinks? FindLinks()
-    {
-        if (RunningCall.CurrentJob is not { } job || job.Service != key.Service || job.Key != key.Key)
-        {
-            return null;
-        }
-
-        var isJobsOwnCall = RunningCall.Own is { Job: not null } call && call.Service == key.Service && call.Key == key.Key;
-        return job.IsCanceled()
-            ? throw new OperationCanceledException(
-                $"Cannot use the ID '{Id}' in its own job or in a call from that job, because the running attempt was canceled.")
-            : new() { Parent = job.Parent with { IsCallee = !isJobsOwnCall } };
+        recorder.Send(key, job, Successors.Link(key, job.ToCall() with { Kind = WorkKind.Job, HasChosenId = true, Delay = createDelay(job) }));
     }
 }

@@ -256,14 +256,15 @@ internal sealed record MessageRecorder(OutboxSettings Settings, IMessageDestinat
         public void SendAt(DateTimeOffset dueTime, Func<T, ValueTask> call, string? name) =>
             Send(call, name, recorded => Delay.At(recorded, dueTime, recorder.Now));
 
-        public void CancelMessage(string name) =>
-            recorder.Cancel(to, StoredCall.CreateCancellation(CancellationMethods.Message) with { Label = Delay.ValidateName(name) });
+        public void CancelMessage(string name) => recorder.Cancel(
+            to, Successors.Link(to, StoredCall.CreateCancellation(CancellationMethods.Message) with { Label = Delay.ValidateName(name) }));
 
         private void Send(Func<T, ValueTask> call, string? name, Func<RecordedCall, Delay?> createDelay)
         {
             var label = name is null ? null : Delay.ValidateName(name);
             var recorded = recorder.Record(call);
-            recorder.Send(to, recorded, recorded.ToCall() with { Label = label, Delay = createDelay(recorded) });
+            var message = recorded.ToCall() with { Label = label, Delay = createDelay(recorded) };
+            recorder.Send(to, recorded, label is null ? message : Successors.Link(to, message));
         }
     }
 }

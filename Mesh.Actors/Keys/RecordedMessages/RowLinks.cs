@@ -5,8 +5,8 @@ namespace Mesh.Keys;
 /// <summary>How a row relates to other rows of its key. These members of the envelope decide what a cancellation covers.</summary>
 internal sealed record RowLinks
 {
-    /// <summary>Null unless a running job has sent this job or cancellation to its own ID, itself or through a call.</summary>
-    public JobParent? Parent { get; init; }
+    /// <summary>Null unless a running job or named message has sent this row with its own ID or name, itself or through a call.</summary>
+    public ParentRow? Parent { get; init; }
 
     /// <summary>Whether a key has sent the delayed message or the job to itself.</summary>
     public bool IsOwn { get; init; }

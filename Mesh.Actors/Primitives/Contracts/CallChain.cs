@@ -33,8 +33,8 @@ internal sealed class CallChain(string service, string key, CallChain? caller)
 
     public CallChain? Caller => caller;
 
-    /// <summary>The job whose attempt is this call, or waits for it; null for none.</summary>
-    public JobIdentity? Job { get; init; }
+    /// <summary>The attempt that is this call, or waits for it; null for none.</summary>
+    public AttemptIdentity? Attempt { get; init; }
 
     /// <summary>Identifies the call on every node.</summary>
     public ulong Id

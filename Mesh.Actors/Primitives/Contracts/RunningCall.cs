@@ -23,8 +23,8 @@ internal sealed class RunningCall(string service, string key, CallChain? caller)
         ? chain
         : null;
 
-    /// <summary>The job whose attempt runs the current code, or waits for it; null for none.</summary>
-    public static JobIdentity? CurrentJob => Flow.Value is { _hasEnded: false } call ? call.AwaitingJob : null;
+    /// <summary>The attempt that runs the current code, or waits for it; null for none.</summary>
+    public static AttemptIdentity? CurrentAttempt => Flow.Value is { _hasEnded: false } call ? call.AwaitingAttempt : null;
 
     /// <summary>Whether <see cref="BeforeLeavingAsync"/> has something to wait for.</summary>
     public static bool SeesUncommittedState => Own?.EarlierCalls is not null;
@@ -51,9 +51,9 @@ internal sealed class RunningCall(string service, string key, CallChain? caller)
     /// <summary>Whether the service adds nothing to the key's commit, so that its code owns its transactions.</summary>
     public bool IsStateless { get; set; }
 
-    /// <summary>Null unless the method belongs to a job that can have a chosen ID.</summary>
-    /// <remarks>The messages of one mailbox turn share this object, so each job gets its own link of the chain.</remarks>
-    public JobIdentity? Job
+    /// <summary>Null unless the method belongs to a named message, or to a job that can have a chosen ID.</summary>
+    /// <remarks>The messages of one mailbox turn share this object, so each attempt gets its own link of the chain.</remarks>
+    public AttemptIdentity? Attempt
     {
         get;
         set
@@ -77,7 +77,7 @@ internal sealed class RunningCall(string service, string key, CallChain? caller)
     /// <summary>Whether the key has preferred affinity, so that its term fences nothing.</summary>
     public bool LacksTerm { get; init; }
 
-    private JobIdentity? AwaitingJob => Job ?? caller?.Job;
+    private AttemptIdentity? AwaitingAttempt => Attempt ?? caller?.Attempt;
 
     /// <summary>Returns a term that the application's code reads.</summary>
     /// <exception cref="InvalidOperationException">The term fences nothing.</exception>
@@ -117,7 +117,7 @@ internal sealed class RunningCall(string service, string key, CallChain? caller)
         HasReturned = false; // an interceptor of the application may wait for this request
         lock (this)
         {
-            return _link ??= new(service, key, caller) { Job = AwaitingJob };
+            return _link ??= new(service, key, caller) { Attempt = AwaitingAttempt };
         }
     }
 }

@@ -164,7 +164,7 @@ internal sealed class HandlerHost(
 
         var cancellation = new CancellationTokenSource(); // never reused or disposed: the handler may keep the token
         HandlerSpan? span;
-        RunningCall? jobsCall = null; // ends with the handler, so that work which the handler leaves running enqueues no successor
+        RunningCall? attemptsCall = null; // ends with the handler, so that work which the handler leaves running enqueues no successor
         AttemptReply answer;
         using (CallersContext.Hide()) // this thread may be the caller's, or have run another request before
         {
@@ -172,7 +172,7 @@ internal sealed class HandlerHost(
             if (request.Chain is not null)
             {
                 var call = RunningCall.Inherit(request.Chain); // the handler's own requests carry on the calls that wait for this one
-                jobsCall = request.Chain.Job is null ? null : call;
+                attemptsCall = request.Chain.Attempt is null ? null : call;
             }
 
             if (request.Metadata is { IsBackground: true })
@@ -190,7 +190,7 @@ internal sealed class HandlerHost(
                 var reply = _handler!.HandleAsync(begun, cancellation.Token);
                 if (!reply.IsCompleted)
                 {
-                    _ = FinishAsync(reply, Running.Add(request, cancellation, this), span, jobsCall);
+                    _ = FinishAsync(reply, Running.Add(request, cancellation, this), span, attemptsCall);
                     return false;
                 }
 
@@ -202,7 +202,7 @@ internal sealed class HandlerHost(
             }
         }
 
-        jobsCall?.End();
+        attemptsCall?.End();
         span?.End(answer);
         RecordEnd(IsUseful(answer, isCanceled: false));
         request.Answer(answer);
@@ -215,7 +215,7 @@ internal sealed class HandlerHost(
         Threads?.OnCallEnded(isAnswered);
     }
 
-    private async Task FinishAsync(ValueTask<Reply> reply, RunningRequest request, HandlerSpan? span, RunningCall? jobsCall)
+    private async Task FinishAsync(ValueTask<Reply> reply, RunningRequest request, HandlerSpan? span, RunningCall? attemptsCall)
     {
         AttemptReply answer;
         try
@@ -231,7 +231,7 @@ internal sealed class HandlerHost(
             answer = LogFailure(fault);
         }
 
-        jobsCall?.End();
+        attemptsCall?.End();
         span?.End(answer);
         RecordEnd(IsUseful(answer, request.IsCancelled));
         if (Running.TryEnd(request))

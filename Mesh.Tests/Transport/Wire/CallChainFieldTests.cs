@@ -38,14 +38,19 @@ public sealed class CallChainFieldTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Job_LongChainAndLongId_ArrivesWhole(bool isCanceled)
+    public void Attempt_LongChainAndLongId_ArrivesWhole(bool isCanceled)
     {
-        var job = new JobIdentity("feeds", new string('€', 200), new(Number: 7), () => isCanceled);
-        var chain = Enumerable.Range(0, 100).Aggregate((CallChain?)null, (caller, number) => new CallChain("s", $"{number}", caller) { Job = job });
+        var job = new AttemptIdentity("feeds", new string('€', 200), new(Number: 7), () => isCanceled)
+        {
+            IsMessage = true,
+            Name = new('€', 100),
+        };
+        var chain = Enumerable.Range(0, 100).Aggregate((CallChain?)null, (caller, number) => new CallChain("s", $"{number}", caller) { Attempt = job });
 
-        var read = Read(Write(chain)).Chain!.Job!;
+        var read = Read(Write(chain)).Chain!.Attempt!;
 
-        Assert.Equal((job.Service, job.Key, job.Parent, isCanceled), (read.Service, read.Key, read.Parent, read.IsCanceled()));
+        Assert.Equal(job, read with { IsCanceled = job.IsCanceled });
+        Assert.Equal(isCanceled, read.IsCanceled());
     }
 
     [Fact]

@@ -1,10 +1,10 @@
 namespace Mesh.Storage.Groups;
 
 /// <summary>A mailbox that is to be read.</summary>
-internal sealed class TakeEntry(MailboxRead read, TaskCreationOptions resumption, CancellationToken giveUp)
-    : GroupEntry(read.Key, 0, giveUp)
+internal sealed class TakeEntry(MailboxRead read, TaskCreationOptions completionOptions, CancellationToken cancellationToken)
+    : GroupEntry(read.Key, 0, cancellationToken)
 {
-    private readonly TaskCompletionSource<IReadOnlyList<StoredMessage>> _result = new(resumption);
+    private readonly TaskCompletionSource<IReadOnlyList<StoredMessage>> _result = new(completionOptions);
     private readonly MailboxRead _read = read;
 
     /// <summary>What the caller waits for.</summary>

@@ -67,13 +67,37 @@ public sealed class RetriedRunTests(ITestOutputHelper output) : ScheduleTest(out
         }
     }
 
+    [Fact]
+    public async Task Successor_OfARetriedRunWhileALaterRunIsRunning_WaitsForThatRun()
+    {
+        await StartAsync(mesh => Configure(mesh).AddService<IReport, RepeatedReport>()
+            .AddSchedule<IReport>("build", Hourly, "UTC", report => report.Build()));
+        IsBroken = true;
+        await AdvanceAsync(0.5);
+        await AdvanceAsync(1);
+        IsBroken = false;
+        await Cluster.Background.ChangeAsync(BackgroundAction.Retry, new() { Name = "report", State = BackgroundState.Failed });
+        await Cluster.WaitUntilIdleAsync();
+        Clock.Advance(TimeSpan.FromHours(1));
+        await Eventually.Async(() => !_gates.Entered.IsEmpty, () => "the third run has not begun", Timeout);
+
+        Clock.Advance(RepeatedReport.Delay - TimeSpan.FromHours(1));
+        await Cluster.Settle();
+        Assert.Single(_gates.Entered);
+
+        _gates.OpenAll.SetResult();
+        await Cluster.WaitUntilIdleAsync();
+        await Cluster.AdvanceAsync(TimeSpan.FromSeconds(2));
+        Assert.Equal(2, _gates.Entered.Count);
+    }
+
     protected override void AddServices(IServiceCollection services) => services.AddSingleton(_gates);
 
-    private static MeshBuilder AddReport(MeshBuilder mesh, bool isStateful)
-    {
+    private static MeshBuilder Configure(MeshBuilder mesh) =>
         mesh.Set("mesh.services.report.message-attempts", "1").Set("mesh.services.report.background-timeout", "30m");
-        return isStateful ? mesh.AddService<IReport, StatefulReport>() : mesh.AddService<IReport, Report>();
-    }
+
+    private static MeshBuilder AddReport(MeshBuilder mesh, bool isStateful) =>
+        isStateful ? Configure(mesh).AddService<IReport, StatefulReport>() : Configure(mesh).AddService<IReport, Report>();
 
     public sealed class Gates
     {
@@ -101,6 +125,25 @@ public sealed class RetriedRunTests(ITestOutputHelper output) : ScheduleTest(out
             var gate = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             gates.Entered.Enqueue(gate);
             return Task.WhenAny(gate.Task, gates.OpenAll.Task);
+        }
+    }
+
+    /// <summary>The retried run of 01:00 only enqueues its own ID, and the run of 02:00 does nothing.</summary>
+    public sealed class RepeatedReport(IMesh mesh, MeshKey key, Journal journal, Gates gates, IMeshOperation operation) : IReport
+    {
+        public static readonly TimeSpan Delay = TimeSpan.FromSeconds(3605);
+
+        public async Task Build()
+        {
+            if (operation.DueTime?.Hour == 1 && !journal.IsBroken && journal.Runs.IsEmpty)
+            {
+                journal.Add("enqueue", operation.DueTime);
+                await mesh.SendAsync(messages => messages.Job<IReport>(key.Value).EnqueueAfter(Delay, report => report.Build()));
+            }
+            else if (operation.DueTime?.Hour != 2)
+            {
+                await new Report(journal, gates, operation).Build();
+            }
         }
     }
 

@@ -8,8 +8,11 @@ internal sealed class JobStore(IJobTables tables, int writers, StoreOptions opti
 {
     private const int MaxGroups = 2;
 
+    /// <summary>The time in which a server collects further ends. No worker waits for them, and each statement costs more than its rows.</summary>
+    private static readonly TimeSpan EndInterval = TimeSpan.FromMilliseconds(10);
+
     private readonly GroupRunner _moves = CreateRunner<JobMove, bool>(tables.MoveAsync, maxGroups: 1, options);
-    private readonly GroupRunner _ends = CreateRunner<JobEnd, bool>(tables.EndAsync, Math.Min(writers, MaxGroups), options);
+    private readonly GroupRunner _ends = new(group => EndAsync(tables, group), Math.Min(writers, MaxGroups), options.MaxWaiting, options.Clock);
     private readonly GroupRunner _listings = CreateRunner<RowListing, IReadOnlyList<StoredMessage>>(tables.ListAsync, maxGroups: 1, options);
     private readonly GroupRunner _admissions = CreateRunner<Admission, bool>(tables.AdmitAsync, maxGroups: 1, options);
 
@@ -43,6 +46,15 @@ internal sealed class JobStore(IJobTables tables, int writers, StoreOptions opti
     {
         GroupRunner[] runners = [_moves, _ends, _listings, _admissions];
         await Task.WhenAll(runners.Select(runner => runner.DisposeAsync().AsTask())).ConfigureAwait(false);
+    }
+
+    private static async Task EndAsync(IJobTables tables, IReadOnlyList<GroupEntry> group)
+    {
+        await JobEntry<JobEnd, bool>.RunAsync(group, tables.EndAsync).ConfigureAwait(false);
+        if (tables.HasClock && group.Count < GroupQueue.MaxKeys / 2)
+        {
+            await Task.Delay(EndInterval, TimeProvider.System).ConfigureAwait(false); // a test's clock may stand still
+        }
     }
 
     private static int GetBytes(RowUpdate? update) => (update?.Error?.Length ?? 0) + (update?.Envelope?.Length ?? 0);

@@ -12,7 +12,7 @@ internal sealed record JobSupport(
     NodeContext Node, StoreConnection Connection, StoreHealth Health, DurableKeyContextFactory Contexts, MailboxFactory Mailboxes,
     JobDelivery Delivery, JobLeases Leases, LeaseClock LeaseClock, JobDeclines Declines, Suspects Suspects, MailNotices Notices);
 
-/// <summary>One attempt of a leased job. It has a slot of its service while it runs.</summary>
+/// <summary>One attempt of a leased job. It has a slot of its service while its method runs.</summary>
 /// <remarks>
 /// The attempt runs in an activation that is detached from the ring, and claims no key. It therefore has the same call, the same rules for
 /// failures, and the same watch for hung methods as a message.
@@ -27,6 +27,7 @@ internal sealed class JobRun : IKeyHandler, IReplySink
     private readonly SkippedJobs _skipped;
     private readonly TaskCompletionSource _ended = new();
     private int _hasEnded;
+    private int _hasFreedSlot;
 
     public JobRun(JobLease lease, KeyedHost host, IKeyRequests service, JobSupport support, SkippedJobs skipped, Action<JobRun> onEnded)
     {
@@ -43,6 +44,9 @@ internal sealed class JobRun : IKeyHandler, IReplySink
     /// <summary>Whether the job has not begun, because it has got no place. It keeps its lease, and its gate starts it again.</summary>
     public bool AwaitsPlace { get; private set; }
 
+    /// <summary>Returns whether the run may free its slot when only the deletion of its row is left.</summary>
+    public required Func<bool> MayFreeSlotEarly { private get; init; }
+
     public Task Ended => _ended.Task;
 
     public bool IsStored => true;
@@ -57,6 +61,15 @@ internal sealed class JobRun : IKeyHandler, IReplySink
         var (key, host) = (_context.Key, _context.Served.Host);
         var deadline = host.Now + MailRules.GetTurnTimeout(_context.LongestTimeout);
         host.StartDetached(_activation, new(0, this, key.Service, key.Key, KeyCalls.Mail, deadline) { InternalKind = RequestKind.MailboxTurn });
+    }
+
+    /// <summary>Releases the run's slot, unless that has happened already.</summary>
+    public void FreeSlot()
+    {
+        if (Interlocked.Exchange(ref _hasFreedSlot, 1) == 0)
+        {
+            _context.Served.Host.Background.Release();
+        }
     }
 
     /// <summary>Gives the method <see cref="MailRules.HandoverTime"/> to finish, because the node stops.</summary>
@@ -131,6 +144,11 @@ internal sealed class JobRun : IKeyHandler, IReplySink
             var isHandedBack = turn.WasInterrupted && result.End != AttemptEnd.Canceled;
             await (isHandedBack ? HandBackAsync() : Mailbox.RecordAsync(_job, result, TryDecline(result))).ConfigureAwait(false);
             return;
+        }
+
+        if (MayFreeSlotEarly())
+        {
+            FreeSlot();
         }
 
         var startedAt = _context.Clock.Monotonic();

@@ -22,6 +22,9 @@ internal sealed class JobWorkers(KeyedHost host, IKeyRequests service, JobSuppor
     /// <summary>A busy node tells other nodes of this many new jobs between two searches. Their own searches find the other jobs.</summary>
     private const int MaxPassedOn = 32;
 
+    /// <summary>The number of ended jobs that may wait for the store without a slot. A store that stalls then stops the takes.</summary>
+    private const int MaxEnding = 256;
+
     private readonly Lock _lock = new();
     private readonly JobCursors _cursors = new();
     private readonly SkippedJobs _skipped = new();
@@ -32,6 +35,7 @@ internal sealed class JobWorkers(KeyedHost host, IKeyRequests service, JobSuppor
     private int _adoptedSlots;
     private int _announced; // new jobs since the last take began
     private int _passedOn;
+    private int _openOffers;
     private long _endedRuns;
     private volatile bool _isTaking;
     private volatile bool _isStopping;
@@ -86,6 +90,28 @@ internal sealed class JobWorkers(KeyedHost host, IKeyRequests service, JobSuppor
 
         OnSlotFreed();
         return !needsOtherNode;
+    }
+
+    /// <inheritdoc/>
+    public RunOffer? TryOfferRun(OutgoingMessage job)
+    {
+        if (!MayTake || !support.LeaseClock.IsKnown)
+        {
+            return null;
+        }
+
+        lock (_lock)
+        {
+            if (_isStopping || _isTaking || _cursors.HasWork || !host.Background.TryReserve()) // a new job passes no backlog
+            {
+                return null;
+            }
+
+            _openOffers++;
+        }
+
+        return new OfferedJob(job, host.Background, support, cancellationToken) { TryStart = TryStartOffered, OnEnded = OnOfferEnded }
+            .CreateOffer(_stopping.Token);
     }
 
     /// <summary>Receives the result of a search.</summary>
@@ -220,7 +246,7 @@ internal sealed class JobWorkers(KeyedHost host, IKeyRequests service, JobSuppor
         {
             var lease = new JobLease(Store, row, leaseEnd, cancellationToken);
             var run = CreateRun(lease, row.Tries.UnknownEnds == 0 ? null : CreateGate(lease));
-            if (!TryStart(run))
+            if (!TryStart(run, hasSlot: false))
             {
                 await run.HandBackAsync().ConfigureAwait(false);
             }
@@ -228,16 +254,16 @@ internal sealed class JobWorkers(KeyedHost host, IKeyRequests service, JobSuppor
     }
 
     /// <summary>Returns false if the node stops, or if a key has taken the slot meanwhile. Another node may have a free worker.</summary>
-    private bool TryStart(JobRun run)
+    private bool TryStart(JobRun run, bool hasSlot)
     {
         lock (_lock)
         {
-            if (_isStopping || (_adoptedSlots == 0 && !host.Background.TryAcquire()))
+            if (_isStopping || (!hasSlot && _adoptedSlots == 0 && !host.Background.TryAcquire()))
             {
                 return false;
             }
 
-            _adoptedSlots = Math.Max(0, _adoptedSlots - 1);
+            _adoptedSlots = Math.Max(0, _adoptedSlots - (hasSlot ? 0 : 1));
             _runs.Add(run);
             support.Leases.Add(run.Lease, support.Node.Name);
         }
@@ -246,7 +272,27 @@ internal sealed class JobWorkers(KeyedHost host, IKeyRequests service, JobSuppor
         return true;
     }
 
-    private JobRun CreateRun(JobLease lease, SuspectGate? gate) => new(lease, host, service, support, _skipped, OnEnded) { Gate = gate };
+    private bool TryStartOffered(JobLease lease) => TryStart(CreateRun(lease, gate: null), hasSlot: true);
+
+    private void OnOfferEnded()
+    {
+        lock (_lock)
+        {
+            _openOffers--;
+            CompleteIfStopped();
+        }
+    }
+
+    private JobRun CreateRun(JobLease lease, SuspectGate? gate) =>
+        new(lease, host, service, support, _skipped, OnEnded) { Gate = gate, MayFreeSlotEarly = HasFewEnding };
+
+    private bool HasFewEnding()
+    {
+        lock (_lock)
+        {
+            return _runs.Count < host.Background.Limit + MaxEnding;
+        }
+    }
 
     private SuspectGate CreateGate(JobLease lease) => new(support.Suspects, () => ResumeAsync(lease), Clock, Store.Resumption, _stopping.Token);
 
@@ -306,7 +352,8 @@ internal sealed class JobWorkers(KeyedHost host, IKeyRequests service, JobSuppor
         }
 
         Forget(run);
-        host.Background.Release();
+        run.FreeSlot();
+        OnSlotFreed(); // the job may be due again
     }
 
     private void Forget(JobRun run)
@@ -327,7 +374,7 @@ internal sealed class JobWorkers(KeyedHost host, IKeyRequests service, JobSuppor
 
     private void CompleteIfStopped()
     {
-        if (_isStopping && !_isTaking && _runs.Count == 0)
+        if (_isStopping && !_isTaking && _runs.Count == 0 && _openOffers == 0)
         {
             _stopped.TrySetResult();
         }

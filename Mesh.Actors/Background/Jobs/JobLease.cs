@@ -41,10 +41,13 @@ internal sealed class JobLease(StateStore store, WorkRow row, DateTimeOffset end
 
     public static DateTimeOffset GetEnd(DateTimeOffset now) => RowUpdate.ToMilliseconds(now + Duration);
 
+    /// <summary>Returns whether a lease has so much time left that its job may begin before a renewal.</summary>
+    public static bool IsFresh(DateTimeOffset end, DateTimeOffset now) => end - now > Duration - RenewalInterval;
+
     /// <summary>Extends the lease if that is due. Returns false once, when the lease turns out to be lost.</summary>
     public async Task<bool> RenewAsync(DateTimeOffset now)
     {
-        if (_isLost || End - now > Duration - RenewalInterval || Interlocked.Exchange(ref _isRenewing, 1) == 1)
+        if (_isLost || IsFresh(End, now) || Interlocked.Exchange(ref _isRenewing, 1) == 1)
         {
             return true;
         }

@@ -19,6 +19,10 @@ internal sealed class LeaseClock(NodeContext node, StoreConnection connection, K
     /// <summary>The time by the last reading.</summary>
     public DateTimeOffset Now => Clock.GetUtcNow() + (_last?.Offset ?? TimeSpan.Zero);
 
+    /// <summary>Whether <see cref="Now"/> needs no new reading.</summary>
+    public bool IsKnown =>
+        !settings.UsesDatabaseClock || !connection.Store.BackgroundJobs.Tables.HasClock || node.Tracker is not null || IsCurrent(_last);
+
     private TimeProvider Clock => node.RequestClock;
 
     /// <summary>Returns the time. Asks the database if the last reading is old, or if the node's clock has jumped since.</summary>
@@ -26,7 +30,7 @@ internal sealed class LeaseClock(NodeContext node, StoreConnection connection, K
     public async ValueTask<DateTimeOffset> ReadAsync(CancellationToken cancellationToken)
     {
         var tables = connection.Store.BackgroundJobs.Tables;
-        if (settings.UsesDatabaseClock && tables.HasClock && node.Tracker is null && !IsCurrent(_last))
+        if (!IsKnown)
         {
             _last = await connection.Store.BackgroundJobs.RunAsync(_ => MeasureAsync(), cancellationToken).ConfigureAwait(false);
         }

@@ -95,7 +95,7 @@ internal sealed class StoredMailbox(
             : null;
 
     /// <inheritdoc cref="TakenMessages.Track"/>
-    public MessageTries Track(WorkRow message) => _taken.Track(message);
+    public MessageTries Track(WorkRow message) => _taken.Track(message, Ahead?.HasMarked(message) == true);
 
     /// <summary>Called when a commit has removed messages from the mailbox.</summary>
     public void OnConsumed(IReadOnlyList<MessageName> messages, bool isSlow)
@@ -231,7 +231,7 @@ internal sealed class StoredMailbox(
         var batch = Ahead is null ? null : await Ahead.CollectAsync(getToken).ConfigureAwait(false);
         foreach (var message in batch?.Messages ?? [])
         {
-            _taken.Track(message);
+            Track(message);
         }
 
         return batch;
@@ -323,7 +323,7 @@ internal sealed class StoredMailbox(
         var messages = await TakeBatchAsync(deadline).ConfigureAwait(false);
         foreach (var message in messages)
         {
-            _taken.Track(message); // the store counts a taken message as started, even if it does not run
+            Track(message); // the store counts a taken message as started, even if it does not run
         }
 
         // Check after the take, because the key's previous owner may record a failure at any moment.

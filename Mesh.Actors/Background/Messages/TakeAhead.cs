@@ -12,7 +12,12 @@ namespace Mesh.Background;
 /// </remarks>
 internal sealed class TakeAhead(DurableKey key, ServedKey served, TaskCreationOptions resumption)
 {
+    /// <summary>An insert that was rolled back leaves its ID here. A forgotten mark counts as a crash.</summary>
+    private const int MaxUnknownMarks = 16;
+
     private readonly Lock _lock = new();
+    private volatile Guid[] _unknownMarks = []; // only the holder of the pending take changes it
+    private Action<Guid>? _addUnknownMark;
     private TaskCompletionSource<TakenBatch>? _pending;
     private long _generation; // offers and batches of earlier generations have expired
     private long _pendingGeneration;
@@ -40,6 +45,10 @@ internal sealed class TakeAhead(DurableKey key, ServedKey served, TaskCreationOp
             }
         }
     }
+
+    /// <summary>Returns whether this node's insert has marked a message, and has lost its answer, so that no attempt has begun.</summary>
+    public bool HasMarked(WorkRow message) =>
+        message is { State: WorkState.Running, Failures: 0, Columns.Crashes: 0, Id: { } id } && _unknownMarks.Contains(id);
 
     /// <summary>Offers a take that follows a claim or commit of the running turn.</summary>
     public TakeOffer Offer(int limit)
@@ -113,7 +122,12 @@ internal sealed class TakeAhead(DurableKey key, ServedKey served, TaskCreationOp
 
         var pending = new TaskCompletionSource<TakenBatch>(resumption);
         (_pending, _pendingGeneration) = (pending, _generation);
-        return new(key, claim, limit, End) { WakesKey = onEnded is not null, SkipsJobs = served.Background.Workers is { IsEnabled: true } };
+        return new(key, claim, limit, End)
+        {
+            WakesKey = onEnded is not null,
+            SkipsJobs = served.Background.Workers is { IsEnabled: true },
+            OnUnknownMark = _addUnknownMark ??= id => _unknownMarks = [.. _unknownMarks.TakeLast(MaxUnknownMarks - 1), id],
+        };
 
         void End(IReadOnlyList<StoredMessage> messages)
         {

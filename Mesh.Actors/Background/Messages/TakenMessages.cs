@@ -18,7 +18,9 @@ internal sealed class TakenMessages
         .Select(entry => (entry.Key, entry.Value.Before));
 
     /// <summary>Tracks a message that was just taken, and returns its attempts from before this node first took it.</summary>
-    public MessageTries Track(WorkRow message)
+    /// <param name="message">The message.</param>
+    /// <param name="hasOwnMark">Whether the message's only mark is from this node's insert.</param>
+    public MessageTries Track(WorkRow message, bool hasOwnMark = false)
     {
         var tries = message.Tries;
         if (message.IsScheduledMessage) // the take has not marked it
@@ -31,8 +33,9 @@ internal sealed class TakenMessages
             return tracked.Before;
         }
 
-        _messages[message.Name] = (tries, tries with { UnknownEnds = Math.Max(1, tries.UnknownEnds) });
-        return tries;
+        var before = hasOwnMark ? default : tries;
+        _messages[message.Name] = (before, tries with { UnknownEnds = Math.Max(1, tries.UnknownEnds) });
+        return before;
     }
 
     /// <summary>Returns the earlier attempts of a tracked message; null if the message is not tracked.</summary>

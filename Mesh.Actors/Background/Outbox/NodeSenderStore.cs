@@ -1,18 +1,19 @@
 using Mesh.Keys;
+using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Telemetry;
 
 namespace Mesh.Background;
 
 /// <summary>The store of a node. A send before the node's start opens it, and creates Mesh's tables as the node would.</summary>
-internal sealed class NodeSenderStore(
-    StoreConnection connection, StorePeers peers, MailboxLimits mailboxes, MailNotices notices, NodeContext node) : SenderStore
+internal sealed class NodeSenderStore(StoreConnection connection, StorePeers peers, MessageReceivers receivers, NodeContext node)
+    : SenderStore
 {
     public override IStoreProvider Provider => connection.Provider ?? throw new InvalidOperationException(
         "Cannot send durable messages, because this node has no store. Call UsePostgresCluster. In seed mode, set mesh.state.postgres or "
         + "mesh.state.store = sqlite, and also mesh.state.always-open = on if the node has no stateful service.");
 
-    public override MailboxLimits Mailboxes => mailboxes;
+    public override MailboxLimits Mailboxes => receivers.Limits;
 
     public override ValueTask<StateStore> GetAsync(CancellationToken cancellationToken)
     {
@@ -48,8 +49,18 @@ internal sealed class NodeSenderStore(
         }
     }
 
+    public override RunOffer? TryOfferRun(OutgoingMessage message)
+    {
+        var offer = node.IsResetting || receivers.Notices.IsPaced(message)
+            ? null
+            : receivers.Local.TryOfferRun(message, node.RequestClock.GetUtcNow());
+        return offer is null
+            ? null
+            : offer with { OnCommitted = row => RunAsNode(() => offer.OnCommitted(row)), OnUnknown = () => RunAsNode(offer.OnUnknown) };
+    }
+
     public override Task? QueueNotifications(IReadOnlyList<OutgoingMessage> messages) =>
-        node.IsResetting ? null : notices.Add(messages); // the reset wakes the receivers when it has resumed the nodes
+        node.IsResetting ? null : receivers.Notices.Add(messages); // the reset wakes the receivers when it has resumed the nodes
 
     protected override async Task<(StateStore Store, Func<Task> Close)> OpenAsync(CancellationToken cancellationToken)
     {
@@ -57,5 +68,12 @@ internal sealed class NodeSenderStore(
         var shared = await SharedStore.JoinAsync(Provider, mustExist: false, connection.Decorator, node.RequestClock, cancellationToken)
             .ConfigureAwait(false);
         return (shared.Store, shared.LeaveAsync);
+    }
+
+    /// <summary>The work that an action starts must not inherit the sender's context or trace.</summary>
+    private void RunAsNode(Action action)
+    {
+        using var tracked = node.Tracker?.Enter();
+        WorkPool.Run(static run => ((Action)run!)(), action);
     }
 }

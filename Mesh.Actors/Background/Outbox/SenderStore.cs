@@ -36,6 +36,9 @@ internal abstract class SenderStore : IAsyncDisposable, IDisposable
     {
     }
 
+    /// <inheritdoc cref="LocalReceivers.TryOfferRun"/>
+    public virtual RunOffer? TryOfferRun(OutgoingMessage message) => null;
+
     /// <summary>Notifies the receivers of stored messages. Without a notification, the nodes' sweep finds the messages.</summary>
     public void Notify(IReadOnlyList<OutgoingMessage> messages) => _ = QueueNotifications(messages);
 

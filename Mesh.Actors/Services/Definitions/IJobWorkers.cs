@@ -1,3 +1,5 @@
+using Mesh.Storage;
+
 namespace Mesh.Services;
 
 /// <summary>Runs the jobs of a stateless service in its free <see cref="BackgroundSlots"/>, whichever node owns their keys.</summary>
@@ -10,6 +12,9 @@ internal interface IJobWorkers
     /// <param name="number">The number of the job, if it may be far below those of the newest rows.</param>
     /// <param name="due">The due time of that job, if it has one.</param>
     bool OnEnqueued(long? number = null, DateTimeOffset? due = null);
+
+    /// <summary>Reserves a slot for a job that is about to be inserted. Returns null if the job must queue.</summary>
+    RunOffer? TryOfferRun(OutgoingMessage job);
 
     void OnSlotFreed();
 

@@ -2,6 +2,7 @@ using Mesh.Background;
 using Mesh.EntityFrameworkCore.Outbox;
 using Mesh.EntityFrameworkCore.Tables;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -38,7 +39,9 @@ public static class MeshDbContextExtensions
         ArgumentNullException.ThrowIfNull(options);
         ((IDbContextOptionsBuilderInfrastructure)options).AddOrUpdateExtension(new OutboxOptionsExtension());
         TransactionOptionsExtension.AddTo(options);
-        return options;
+
+        // The result of the messages' insert follows the results that EF Core expects.
+        return options.ConfigureWarnings(static warnings => warnings.Ignore(RelationalEventId.UnexpectedTrailingResultSetWhenSaving));
     }
 
     /// <inheritdoc cref="UseMeshOutbox(DbContextOptionsBuilder)"/>

@@ -17,6 +17,7 @@ internal sealed class OutboxInterceptor : DbCommandInterceptor, ISaveChangesInte
     private readonly TrackedMessages _tracked = new();
     private readonly UnsetIds _unsetIds = new();
     private OutboxAddress? _address; // set by the first save that has a message
+    private AppendedMessages? _attempt; // the last attempt of a save that has not succeeded yet
     private bool _isSaveUnfinished; // a flag, because EF Core reports only some failures to an interceptor
     private bool _isInKey; // Mesh saves such a context, unless its method has failed
 
@@ -37,6 +38,13 @@ internal sealed class OutboxInterceptor : DbCommandInterceptor, ISaveChangesInte
         var lease = context.ContextId;
         return outbox.Messages.CreateRecorder(context: null, sender, message => Add(context, lease, message));
     }
+
+    /// <summary>Called for each attempt of a save that has messages.</summary>
+    public AppendedMessages BeginAttempt(DbContext context, List<OutgoingMessage> messages) => _tracked.All.Count == 0
+        ? throw new InvalidOperationException(
+            $"Cannot store the message '{messages[0].Method}' to '{messages[0].To.Service}', because it was discarded, or belongs to another "
+            + "context. Send the message again with Messages().")
+        : _attempt = new(context, messages, _tracked.Outbox.Messages.Store) { IsRepetition = _attempt?.Messages[0].Id == messages[0].Id };
 
     public InterceptionResult<int> SavingChanges(DbContextEventData eventData, InterceptionResult<int> result)
     {
@@ -68,15 +76,28 @@ internal sealed class OutboxInterceptor : DbCommandInterceptor, ISaveChangesInte
         return result;
     }
 
+    public override InterceptionResult DataReaderClosing(DbCommand command, DataReaderClosingEventData eventData, InterceptionResult result)
+    {
+        _attempt?.ReadAsync(command, eventData.DataReader, isAsync: false).AsTask().GetAwaiter().GetResult();
+        return result;
+    }
+
+    public override async ValueTask<InterceptionResult> DataReaderClosingAsync(
+        DbCommand command, DataReaderClosingEventData eventData, InterceptionResult result)
+    {
+        await (_attempt?.ReadAsync(command, eventData.DataReader, isAsync: true) ?? default).ConfigureAwait(false);
+        return result;
+    }
+
     public int SavedChanges(SaveChangesCompletedEventData eventData, int result)
     {
-        _isSaveUnfinished = false;
-        if (_tracked.TakeSaved(eventData.Context!) is { Count: > 0 } saved)
+        (var attempt, _attempt, _isSaveUnfinished) = (_attempt, null, false);
+        if (_tracked.TakeSaved(eventData.Context!) is { Count: > 0 } saved && attempt is not { HasStarted: true })
         {
             Transactions.NotifyAfterCommit(eventData.Context!, saved);
         }
 
-        return result;
+        return result + (attempt is { IsExecuted: true } ? attempt.Messages.Count : 0);
     }
 
     public ValueTask<int> SavedChangesAsync(
@@ -127,7 +148,7 @@ internal sealed class OutboxInterceptor : DbCommandInterceptor, ISaveChangesInte
 
         _tracked.Clear();
         Transactions.Clear();
-        _isSaveUnfinished = false;
+        (_attempt, _isSaveUnfinished) = (null, false);
     }
 
     public void Dispose() => ResetState();
@@ -194,6 +215,7 @@ internal sealed class OutboxInterceptor : DbCommandInterceptor, ISaveChangesInte
 
     private async ValueTask BeginSaveAsync(DbContext context, CancellationToken cancellationToken)
     {
+        _attempt?.IsExecuted = false; // the commit of that attempt has failed
         if (ContextServices.IsNpgsql(context))
         {
             _tracked.FollowTransaction(context);
@@ -228,7 +250,10 @@ internal sealed class OutboxInterceptor : DbCommandInterceptor, ISaveChangesInte
             _tracked.MarkSeen(eventData.Context!, hasDetectedChanges: true);
         }
 
-        OutboxModel.Address(command, _address!);
+        if (_attempt is { AwaitsCommand: true })
+        {
+            _attempt.AppendTo(command, _address!);
+        }
     }
 
     private async ValueTask AdmitAsync(DbContext context, IEnumerable<TrackedMessage> messages, CancellationToken cancellationToken)

@@ -3,6 +3,7 @@ using Mesh.EntityFrameworkCore.Tables;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Metadata.Conventions.Infrastructure;
+using Microsoft.EntityFrameworkCore.Update;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.EntityFrameworkCore.Outbox;
@@ -16,6 +17,8 @@ internal sealed class OutboxOptionsExtension : IDbContextOptionsExtension
     {
         services.AddSingleton<IConventionSetPlugin, OutboxModel>();
         services.AddSingleton<IInterceptor>(EnsureCreatedInterceptor.Instance);
+        services.AddSingleton<ISingletonOptions>(new OutboxBatches.Check(services));
+        services.AddScoped<ICommandBatchPreparer, OutboxBatches>();
         services.AddScoped<OutboxInterceptor>();
         services.AddScoped<IContextOutbox>(provider => provider.GetRequiredService<OutboxInterceptor>().Transactions);
         services.AddScoped<IInterceptor>(provider => provider.GetRequiredService<OutboxInterceptor>().Transactions);

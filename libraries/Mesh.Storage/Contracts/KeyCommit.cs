@@ -139,6 +139,10 @@ internal sealed record OutgoingMessage(DurableKey To, string Method, byte[] Body
     };
 
     public int Bytes => Body.Length + (Envelope?.Length ?? 0);
+
+    /// <summary>Returns the row that the view of the outbox stores for a queued message.</summary>
+    public StoredMessage ToQueuedRow(long seq) =>
+        new(seq, Method, Body) { Id = Id, Kind = Kind, State = WorkState.Queued, Label = Label, Envelope = Envelope };
 }
 
 /// <summary>The columns <c>failures</c>, <c>crashes</c> and <c>error</c> of a new row.</summary>

@@ -16,4 +16,31 @@ internal sealed class LocalReceivers
         _hosts.TryGetValue(key.Service, out var host) && host.Activations.TryGetValue(key.Key, out var activation)
             ? activation.Handler?.TryReserveTake()
             : null;
+
+    /// <summary>Returns null unless this node can begin a message or a job as soon as its insert has committed.</summary>
+    public RunOffer? TryOfferRun(OutgoingMessage message, DateTimeOffset now)
+    {
+        if (message.State != WorkState.Queued)
+        {
+            return null;
+        }
+
+        if (message.Kind == WorkKind.Job)
+        {
+            return _hosts.GetValueOrDefault(message.To.Service)?.Background.Workers?.TryOfferRun(message);
+        }
+
+        if (TryReserveTake(message.To) is not { } take)
+        {
+            return null;
+        }
+
+        return new(row => take.End(row is null ? [] : [row]), OnUnknown) { Claim = take.Claim, TakenAt = now };
+
+        void OnUnknown()
+        {
+            take.OnUnknownMark?.Invoke(message.Id!.Value);
+            take.End([]);
+        }
+    }
 }

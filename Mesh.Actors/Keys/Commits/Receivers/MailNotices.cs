@@ -48,6 +48,9 @@ internal sealed class MailNotices(CheckMailbox checkMailbox)
     /// <summary>Returns the number of instances of a paced workflow that wait for their notification.</summary>
     public int CountWaiting(string service) => _lanes.TryGetValue(new(service, IsPaced: true), out var lane) ? lane.Waiting : 0;
 
+    /// <summary>Returns whether a message must wait for its turn among those to a paced workflow.</summary>
+    public bool IsPaced(OutgoingMessage message) => ChooseLane(message).IsPaced;
+
     /// <summary>Notifies the receivers of one send or one commit, except the keys that the commit has already woken.</summary>
     /// <returns>A task that completes when the send has had its first turn, if a paced workflow has a backlog; otherwise null.</returns>
     public Task? Add(IReadOnlyList<OutgoingMessage> messages, IReadOnlySet<DurableKey>? wokenKeys = null)

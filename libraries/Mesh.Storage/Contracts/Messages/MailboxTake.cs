@@ -15,6 +15,9 @@ internal sealed record MailboxTake(DurableKey Key, long Claim, int Limit, Action
 
     /// <inheritdoc cref="MailboxRead.SkipsJobs"/>
     public bool SkipsJobs { get; init; }
+
+    /// <summary>Called before <see cref="End"/> with the ID of a message that an insert without an answer may have marked.</summary>
+    public Action<Guid>? OnUnknownMark { get; init; }
 }
 
 /// <summary>A read of a mailbox.</summary>

@@ -390,10 +390,12 @@ internal sealed class StateStore : IAsyncDisposable
     /// <param name="service">The service.</param>
     /// <param name="from">The <see cref="MailFound.Next"/> of the page before; null begins with the first key.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <param name="skipsJobs">Whether the search ignores jobs, because workers run them.</param>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
-    public Task<MailFound> FindMailAsync(string service, string? from, CancellationToken cancellationToken) =>
+    public Task<MailFound> FindMailAsync(string service, string? from, CancellationToken cancellationToken, bool skipsJobs = false) =>
         _reads.RunAsync(
-            () => Maintenance.RunAsync(MaintenanceTasks.MessageSearch, () => _database.FindMailAsync(service, from ?? ""), service), cancellationToken);
+            () => Maintenance.RunAsync(MaintenanceTasks.MessageSearch, () => _database.FindMailAsync(service, from ?? "", skipsJobs), service),
+            cancellationToken);
 
     /// <inheritdoc cref="IStateDatabase.FindNewestMailAsync"/>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
@@ -407,12 +409,13 @@ internal sealed class StateStore : IAsyncDisposable
     /// <param name="from">The <see cref="DueFound.Next"/> of the page before; null begins with the first ones.</param>
     /// <param name="late">Only those that are overdue by at least this time.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <param name="skipsJobs">Whether the search ignores jobs, because workers run them.</param>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
     public Task<DueFound> FindDueAsync(
-        string service, DuePlace? from, TimeSpan late, CancellationToken cancellationToken) => _reads.RunAsync(
+        string service, DuePlace? from, TimeSpan late, CancellationToken cancellationToken, bool skipsJobs = false) => _reads.RunAsync(
         () => Maintenance.RunAsync(
             MaintenanceTasks.ReminderSearch,
-            () => _database.FindDueAsync(service, from ?? new(KeyWake.Earliest, ""), DueClock.GetUtcNow() - late),
+            () => _database.FindDueAsync(service, from ?? new(KeyWake.Earliest, ""), DueClock.GetUtcNow() - late, skipsJobs),
             service),
         cancellationToken);
 

@@ -134,6 +134,22 @@ public abstract class AdmissionContract : StoreTest
     }
 
     [StoreFact]
+    public async Task Admit_NewRowWithALease_StaysListedAndChangeableButBlocksNoTake()
+    {
+        await SendAsync(Job("a"), NewJob("a"));
+        var successor = (await ListAsync("a"))[1].Name;
+        var aside = new RowUpdate(WorkState.New, Failures: 0, Crashes: 0, Due: null) { LeaseUntil = Now.AddMinutes(1) };
+
+        Assert.Equal([true], await Jobs.AdmitAsync([new(Key("a"), [new(successor, WorkState.New, aside)], Record: null)]));
+
+        Assert.Empty(await Jobs.FindNewAsync(Service, ""));
+        Assert.NotEqual(successor, Assert.Single(await Jobs.TakeAsync(new(Service, new(0, Due: null), 10, Now, Now.AddSeconds(30)))).Message.Name);
+        Assert.Equal(successor, (await ListAsync("a"))[1].Name);
+        Assert.Equal([true], await Jobs.AdmitAsync([new(Key("a"), [new(successor, WorkState.New, Queued)], Record: null)]));
+        Assert.Null((await ListAsync("a"))[1].LeaseUntil);
+    }
+
+    [StoreFact]
     public async Task Admit_OneRowIsNotAsExpected_StoresNothingForThatKey()
     {
         string[] keys = ["changed", "deleted", "foreign", "intact", "leased", "reused"];

@@ -358,15 +358,24 @@ public abstract class JobContract : StoreTest
     }
 
     [StoreFact]
-    public async Task FindOwnerKeys_KeysInEachCondition_ReturnsThoseWithAWakeTimeOrAMessage()
+    public async Task FindMailAndFindDue_SkippingJobs_ReturnOnlyKeysWithAMessageOrAWakeTime()
     {
-        await LeaseAsync(1);
-        await SendAsync(Job(2), Cancellation(2), Job(3), Message(JobKey(3).Key), Message(JobKey(4).Key) with { Due = Now }, Job(5));
+        await SendAsync(Job(1), Delayed(2, Now), Job(3), Message(JobKey(3).Key), Message(JobKey(4).Key) with { Due = Now }, Job(5));
         await Database.CommitAsync([new() { Before = await ClaimAsync(JobKey(5).Key), Reminders = Json("{}"), Wake = Now }]);
-        await ClaimAsync(JobKey(6).Key);
-        string[] keys = [.. Enumerable.Range(0, 7).Select(number => JobKey(number).Key)];
 
-        Assert.Equal(keys[3..6], (await Jobs.FindOwnerKeysAsync(Service, keys)).Order());
+        Assert.Equal([JobKey(3)], (await Database.FindMailAsync(Service, "", skipsJobs: true)).Keys.Select(mail => mail.Key));
+        Assert.Equal([JobKey(4), JobKey(5)], (await Database.FindDueAsync(Service, DuePlace.First, Now, skipsJobs: true)).Keys.Order());
+    }
+
+    [StoreFact]
+    public async Task Rescue_JobWasDelayed_MakesItDueAgain()
+    {
+        await SendAsync(Delayed(1, Now));
+        Assert.Single(await TakeDueAsync(Now));
+
+        await Jobs.RescueAsync(Service, LeaseEnd, []);
+
+        Assert.Equal((WorkState.Queued, Now, null), await GetStateAsync(1));
     }
 
     [StoreFact]

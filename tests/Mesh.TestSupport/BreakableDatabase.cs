@@ -125,10 +125,10 @@ internal sealed class BreakableDatabase(IStateDatabase database) : IStateDatabas
         return await database.ListMailAsync(key, methods, limit, areDelayed);
     }
 
-    public async Task<MailFound> FindMailAsync(string service, string from)
+    public async Task<MailFound> FindMailAsync(string service, string from, bool skipsJobs = false)
     {
         await Before();
-        return await database.FindMailAsync(service, from);
+        return await database.FindMailAsync(service, from, skipsJobs);
     }
 
     public async Task<IReadOnlyList<WaitingMail>> FindNewestMailAsync(string service, long after)
@@ -137,10 +137,10 @@ internal sealed class BreakableDatabase(IStateDatabase database) : IStateDatabas
         return await database.FindNewestMailAsync(service, after);
     }
 
-    public async Task<DueFound> FindDueAsync(string service, DuePlace from, DateTimeOffset until)
+    public async Task<DueFound> FindDueAsync(string service, DuePlace from, DateTimeOffset until, bool skipsJobs = false)
     {
         await Before();
-        return await database.FindDueAsync(service, from, until);
+        return await database.FindDueAsync(service, from, until, skipsJobs);
     }
 
     public async Task<IReadOnlyList<string>> FindServicesWithMailAsync(IReadOnlyList<string> services)

@@ -123,10 +123,12 @@ internal sealed class JobReader(WorkStore store, RunningWorkReader running, IMes
         _ => MeshJobState.Queued,
     };
 
-    /// <summary>Prefers the job that is running, then the newest job, and last a job that was refused.</summary>
+    /// <summary>Prefers the job that is running, then the newest job that can run next, and last a job that was refused.</summary>
     private static IEnumerable<WorkRow> OrderJobs(IReadOnlyList<WorkRow> rows, List<WorkRow> changes) => rows
         .Where(row => row.Kind == WorkKind.Job)
-        .OrderBy(row => (!row.IsHeld, row.IsForbidden, -changes.IndexOf(row), -row.Seq));
+        .OrderBy(row => (!row.IsHeld, row.IsForbidden, IsBehindRetry(row, rows), -changes.IndexOf(row), -row.Seq));
+
+    private static bool IsBehindRetry(WorkRow job, IReadOnlyList<WorkRow> rows) => rows.Any(row => AdmissionRules.IsParent(row, job));
 }
 
 /// <summary>A job that has not ended.</summary>

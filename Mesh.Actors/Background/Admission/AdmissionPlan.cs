@@ -15,11 +15,16 @@ namespace Mesh.Background;
 /// <param name="now">The current time.</param>
 internal sealed class AdmissionPlan(IReadOnlyList<WorkRow> rows, DateTimeOffset now)
 {
+    /// <summary>How long a successor stays aside while its parent waits for a retry. A later admission renews or ends that lease.</summary>
+    private static readonly TimeSpan SuccessorLease = TimeSpan.FromMinutes(1);
+
     private readonly List<WorkRow> _remaining = [.. rows.Where(row => row.State != WorkState.New)];
     private readonly List<WorkRow> _accepted = []; // those that no later row has removed
     private readonly List<WorkRow> _undecided = [];
     private readonly HashSet<WorkRow> _possiblyCanceled = []; // no job replaces these rows yet, because it would get their due times
     private readonly HashSet<WorkRow> _waiting = [];
+    private readonly HashSet<WorkRow> _behindRetry = [];
+    private readonly HashSet<WorkRow> _replacements = []; // they have replaced a job that was waiting too
     private readonly Dictionary<WorkRow, DateTimeOffset?> _dueTimes = [];
     private readonly Dictionary<WorkRow, int> _crashes = [];
     private readonly Dictionary<WorkRow, RowUpdate?> _changes = [];
@@ -47,6 +52,9 @@ internal sealed class AdmissionPlan(IReadOnlyList<WorkRow> rows, DateTimeOffset 
     /// <summary>The job that is running, unless another row already waits for the end of its attempt; otherwise null.</summary>
     public WorkRow? UncontestedJob => _remaining.Find(row => row is { Kind: WorkKind.Job, State: WorkState.Running }) is { } job
         && !Waiting.Any(row => AdmissionRules.Covers(row, job)) ? job : null;
+
+    /// <summary>Whether an attempt of the key's job may be running. Its end decides the record of the ID.</summary>
+    public bool HasHeldJob => _remaining.Exists(row => row is { Kind: WorkKind.Job, IsHeld: true });
 
     /// <summary>Returns whether a row comes from an attempt whose job has ended. A call can outlive the attempt that has made it.</summary>
     public bool IsOrphan(WorkRow row) =>
@@ -93,6 +101,13 @@ internal sealed class AdmissionPlan(IReadOnlyList<WorkRow> rows, DateTimeOffset 
 
         foreach (var row in covered)
         {
+            if (!row.IsHeld && AdmissionRules.IsParent(row, change))
+            {
+                _waiting.Add(change);
+                _behindRetry.Add(change);
+                continue;
+            }
+
             if (row.IsHeld || (change.Kind == WorkKind.Job && _possiblyCanceled.Contains(row)))
             {
                 _waiting.Add(change);
@@ -102,6 +117,11 @@ internal sealed class AdmissionPlan(IReadOnlyList<WorkRow> rows, DateTimeOffset 
             if (change.Kind == WorkKind.Job && row.State != WorkState.Failed)
             {
                 Inherit(change, from: row);
+            }
+
+            if (change.Kind == WorkKind.Job && row.State == WorkState.New)
+            {
+                _replacements.Add(change);
             }
 
             Remove(row, change);
@@ -170,8 +190,8 @@ internal sealed class AdmissionPlan(IReadOnlyList<WorkRow> rows, DateTimeOffset 
                 continue;
             }
 
-            var envelope = row.Call is { } call ? EnvelopeCodec.Write(call with { Links = (call.Links ?? new()) with { SentAs = row.SentAs } }) : null;
-            _changes[row] = row.Tries.ToUpdate(WorkState.Queued, row.Due) with { Envelope = MessageTrace.Copy(row.Columns.Envelope, envelope) };
+            var envelope = WriteLinks(row, links => links with { SentAs = row.SentAs });
+            _changes[row] = row.Tries.ToUpdate(WorkState.Queued, row.Due) with { Envelope = envelope };
             _released.Add(row);
         }
     }
@@ -193,9 +213,9 @@ internal sealed class AdmissionPlan(IReadOnlyList<WorkRow> rows, DateTimeOffset 
                 var state = row.Kind == WorkKind.Message || due > now ? WorkState.Scheduled : WorkState.Queued;
                 changes[row] = row.Kind == WorkKind.Cancellation ? null : new RowUpdate(state, Failures: 0, _crashes.GetValueOrDefault(row), due);
             }
-            else if (due != row.Due)
+            else if (FindWaitingUpdate(row, due) is { } update)
             {
-                changes[row] = new RowUpdate(WorkState.New, row.Failures, Crashes: 0, due);
+                changes[row] = update;
             }
         }
 
@@ -206,12 +226,29 @@ internal sealed class AdmissionPlan(IReadOnlyList<WorkRow> rows, DateTimeOffset 
         ];
     }
 
+    private static byte[]? WriteLinks(WorkRow row, Func<RowLinks, RowLinks> change) => MessageTrace.Copy(
+        row.Columns.Envelope, row.Call is { } call ? EnvelopeCodec.Write(call with { Links = change(call.Links ?? new()) }) : null);
+
+    /// <summary>Returns what a row that stays new must store; null if nothing has changed.</summary>
+    private RowUpdate? FindWaitingUpdate(WorkRow row, DateTimeOffset? due)
+    {
+        var lease = row.LeaseUntil ?? (_behindRetry.Contains(row) ? RowUpdate.ToMilliseconds(now + SuccessorLease) : null);
+        var envelope = _replacements.Contains(row) && row.Links is not { HasReplaced: true }
+            ? WriteLinks(row, static links => links with { HasReplaced = true })
+            : null;
+        return due == row.Due && lease == row.LeaseUntil && envelope is null
+            ? null
+            : new(WorkState.New, row.Failures, Crashes: 0, due) { LeaseUntil = lease, Envelope = envelope };
+    }
+
     /// <summary>A job runs no later than the job that gives way to it was due. After a crash, it is a suspect like that job.</summary>
     private void Inherit(WorkRow job, WorkRow from)
     {
-        if (GetDue(job) is { } own && !(GetDue(from) >= own))
+        // Without the time of a queued job, an ID that is enqueued again and again would never reach the front of a backlog.
+        var due = GetDue(from) ?? (from.State == WorkState.Queued ? from.FindSendTime(now) : null);
+        if ((due ?? now) < (GetDue(job) ?? now))
         {
-            _dueTimes[job] = GetDue(from);
+            _dueTimes[job] = due;
         }
 
         var crashes = Math.Max(_crashes.GetValueOrDefault(from, from.Columns.Crashes), _crashes.GetValueOrDefault(job));
@@ -237,8 +274,7 @@ internal sealed class AdmissionPlan(IReadOnlyList<WorkRow> rows, DateTimeOffset 
         _undecided.Remove(row);
 
         // The last canceled successor stays new until the attempt has ended, so that the last record of the ID shows the cancellation.
-        if (row is { Kind: WorkKind.Job, State: WorkState.New } && AdmissionRules.CoversSuccessor(cause, row)
-            && _remaining.Exists(other => other is { Kind: WorkKind.Job, IsHeld: true }))
+        if (row is { Kind: WorkKind.Job, State: WorkState.New } && AdmissionRules.CoversSuccessor(cause, row) && HasHeldJob)
         {
             if (_canceledSuccessor is not null)
             {

@@ -8,9 +8,11 @@ namespace Mesh.Background;
 internal sealed class AdmissionReports(JobCounts jobs, DelayCounts delays, NodeContext node)
 {
     /// <summary>Returns the record of the job that a plan ends; null for none.</summary>
-    public static JobRecord? CreateRecord(AdmissionPlan plan, ServiceDefinition service, DateTimeOffset now) => FindEndedJob(plan) is var (job, state)
-        ? JobRules.CreateEnd(service, job, new(state, job.Tries.All, Started: null, now)).Record
-        : null;
+    /// <remarks>An attempt that has been listed as running may have ended since, and its record must stay.</remarks>
+    public static JobRecord? CreateRecord(AdmissionPlan plan, ServiceDefinition service, DateTimeOffset now) =>
+        !plan.HasHeldJob && FindEndedJob(plan) is var (job, state)
+            ? JobRules.CreateEnd(service, job, new(state, job.Tries.All, Started: null, now)).Record
+            : null;
 
     /// <summary>Called when a plan has been stored.</summary>
     public void Report(DurableKey key, AdmissionPlan plan, IEnumerable<(WorkRow Row, DeliveryFailure Failure)> failures)

@@ -27,16 +27,19 @@ internal static class AdmissionRules
         _ => row.Kind == WorkKind.Message && row.Label == change.Label,
     };
 
+    /// <summary>Returns whether an attempt of a job has enqueued another job. That successor waits until the job has ended.</summary>
+    public static bool IsParent(WorkRow job, WorkRow successor) => successor.Kind == WorkKind.Job && successor.Links?.Parent?.Number == job.Seq;
+
     /// <summary>Returns whether a new row has no effect, because of a row that it would cover.</summary>
     /// <remarks>
-    /// A successor counts only if its attempt succeeds, and nobody else has enqueued the ID. The retry of that attempt enqueues it again.
+    /// Another sender's job counts as newer than a successor, which repeats what its attempt knew at its start.
     /// A refused row that an operator has retried leaves later rows alone.
     /// </remarks>
     public static bool GivesWay(WorkRow change, WorkRow row) => change switch
     {
         { Failures: 0, Error: not null } when row.SentAs > change.Seq => change.Kind == WorkKind.Job || change.Label is not null
             || change.Method == CancellationMethods.Job,
-        { Kind: WorkKind.Job, Links.Parent: { } parent } => !row.IsHeld && (row.Seq == parent.Number || row.Links?.Parent is null),
+        { Kind: WorkKind.Job, Links.Parent: not null } => !row.IsHeld && !IsParent(row, change) && row.Links?.Parent is null,
         _ => false,
     };
 

@@ -114,8 +114,8 @@ internal sealed class Admitter(
     /// <summary>Applies <see cref="MessageOptionsAttribute.UniqueOnlyWhileWaiting"/>. What the attempt enqueues itself is never dropped.</summary>
     private async ValueTask<bool> RepeatsAttemptAsync(AdmissionPlan plan, WorkRow row, ServiceClass? service)
     {
-        if (row.Kind != WorkKind.Job || row.Links?.Parent is not null || service?.FindOptions(row.Method) is not { UniqueOnlyWhileWaiting: false }
-            || plan.UncontestedJob is not { } running)
+        if (row.Kind != WorkKind.Job || row.Links is { Parent: not null } or { HasReplaced: true }
+            || service?.FindOptions(row.Method) is not { UniqueOnlyWhileWaiting: false } || plan.UncontestedJob is not { } running)
         {
             return false;
         }

@@ -164,7 +164,7 @@ internal sealed class JobRun : IKeyHandler, IReplySink
     {
         using var deadline = _context.CreateDeadline(BackgroundTimeouts.Load);
         var rows = await _context.Store.ListRowsAsync(new(_context.Key), deadline.OrStopped).ConfigureAwait(false);
-        if (rows.Any(row => row.State == WorkState.New))
+        if (rows.Any(row => row.AwaitsAdmission))
         {
             await HandBackAsync().ConfigureAwait(false);
             return false;

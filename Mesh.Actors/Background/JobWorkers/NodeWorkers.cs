@@ -53,20 +53,8 @@ internal sealed class NodeWorkers(JobSupport support, Func<MeshView> getView) : 
         }
     }
 
-    /// <summary>Returns those of a service's keys whose work their owners must run.</summary>
-    /// <exception cref="StoreUnavailableException">The token was canceled before the store had answered.</exception>
-    public async Task<IReadOnlyList<DurableKey>> SelectForOwnersAsync(IReadOnlyList<DurableKey> keys, CancellationToken cancellationToken)
-    {
-        if (keys.Count == 0 || Array.Find(_services, workers => workers.Service == keys[0].Service) is not { IsEnabled: true })
-        {
-            return keys;
-        }
-
-        string[] names = [.. keys.Select(key => key.Key)];
-        var owned = await Store.BackgroundJobs.RunAsync(tables => tables.FindOwnerKeysAsync(keys[0].Service, names), cancellationToken)
-            .ConfigureAwait(false);
-        return [.. keys.IntersectBy(owned, key => key.Key)];
-    }
+    /// <summary>Returns whether workers run the jobs of a service, so that no job needs its key.</summary>
+    public bool RunJobsOf(string service) => Array.Find(_services, workers => workers.Service == service) is { IsEnabled: true };
 
     /// <summary>Frees the jobs of a service whose leases have ended, and returns their keys. A job that was running gets a crash.</summary>
     /// <exception cref="StoreUnavailableException">The token was canceled before the store had answered.</exception>

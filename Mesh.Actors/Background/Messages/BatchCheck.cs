@@ -62,6 +62,6 @@ internal sealed class BatchCheck(Admitter admitter, MailNotices notices)
 
     /// <summary>The take does not mark a crashed job, so an admission may have removed that job since.</summary>
     private static bool IsOutdated(WorkRow taken, IReadOnlyList<WorkRow> rows) =>
-        rows.Any(change => change.State == WorkState.New && AdmissionRules.Covers(change, taken))
+        rows.Any(change => change.AwaitsAdmission && AdmissionRules.Covers(change, taken))
         || (taken.Kind == WorkKind.Job && !rows.Any(row => row.Name == taken.Name));
 }

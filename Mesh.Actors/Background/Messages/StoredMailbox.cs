@@ -137,13 +137,14 @@ internal sealed class StoredMailbox(
             log.Of($"{key.Service} {message.Method}").JobAwaitsAbandonedAttempt(key.Key, key.Service);
         }
 
+        var failures = (_taken.Find(message.Name) ?? message.Tries).Failures; // the running attempt counts when it has ended
         _taken.Remove(message.Name);
         var hold = new MailboxHold(isHeld => UpdateAsync(message.Name, isHeld ? Hold() : update, isUrgent: false), clock);
         await hold.RenewAsync().ConfigureAwait(false);
         served.AddHold(hold);
 
         RowUpdate Hold() => message.Kind == WorkKind.Job
-            ? update with { State = WorkState.Running, Due = null, LeaseUntil = JobLease.GetEnd(LeaseClock.Now) }
+            ? update with { State = WorkState.Running, Failures = failures, Due = null, LeaseUntil = JobLease.GetEnd(LeaseClock.Now) }
             : update with { Due = new[] { update.Due, JobLease.GetEnd(clock.GetUtcNow()) }.Max() };
     }
 

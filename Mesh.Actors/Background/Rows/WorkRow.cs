@@ -46,6 +46,9 @@ internal sealed class WorkRow(DurableKey key, StoredMessage columns)
     /// <inheritdoc cref="StoredMessage.IsHeld"/>
     public bool IsHeld => columns.IsHeld;
 
+    /// <inheritdoc cref="StoredMessage.AwaitsAdmission"/>
+    public bool AwaitsAdmission => columns.AwaitsAdmission;
+
     /// <summary>Whether the sender has delayed the row.</summary>
     public bool IsDelayed => columns.ScheduledFor is not null;
 

@@ -32,7 +32,7 @@ internal sealed class AdmissionSweep(StoreConnection connection, NodeWorkers wor
         }
 
         workers.StartRound(isForTest: node.Tracker is not null);
-        return await workers.SelectForOwnersAsync([.. rescued.Select(key => new DurableKey(service, key))], cancellationToken).ConfigureAwait(false);
+        return workers.RunJobsOf(service) ? [] : [.. rescued.Select(key => new DurableKey(service, key))];
     }
 
     /// <summary>Handles all pages, and waits for the admissions, so that a test can search for ready work next.</summary>

@@ -32,9 +32,6 @@ internal sealed class MailSweep(
 
     private const int RoundsPerMailSearch = 4; // a message counts as stranded when two searches have found it
 
-    /// <summary>A search continues in its next round when it has passed this many keys that belong to workers.</summary>
-    private const int MaxSkippedKeys = 1_000;
-
     private readonly CancellationTokenSource _stop = new();
     private readonly Lock _planning = new();
     private volatile Search[] _searches = [];
@@ -246,16 +243,14 @@ internal sealed class MailSweep(
     /// <summary>Wakes keys with work that is overdue by a given time; returns whether there were any.</summary>
     private async Task<bool> WakeDueAsync(Search search, TimeSpan minOverdue)
     {
-        var (hasFound, skipped) = (false, 0);
+        var (hasFound, skipsJobs) = (false, workers.RunJobsOf(search.Service));
         do
         {
-            var found = await connection.Store.FindDueAsync(search.Service, search.Due, minOverdue, _stop.Token).ConfigureAwait(false);
-            var due = await workers.SelectForOwnersAsync(found.Keys, _stop.Token).ConfigureAwait(false);
-            hasFound |= due.Count > 0;
-            skipped += found.Keys.Count - due.Count;
+            var found = await connection.Store.FindDueAsync(search.Service, search.Due, minOverdue, _stop.Token, skipsJobs).ConfigureAwait(false);
+            hasFound |= found.Keys.Count > 0;
             var keys = Deleters.TryGetValue(search.Service, out var deleter)
-                ? await deleter.DeleteExpiredAsync(due).ConfigureAwait(false)
-                : due;
+                ? await deleter.DeleteExpiredAsync(found.Keys).ConfigureAwait(false)
+                : found.Keys;
             if (!search.WakeDue(keys))
             {
                 return true;
@@ -263,7 +258,7 @@ internal sealed class MailSweep(
 
             search.Due = found.Next;
         }
-        while (search.Due is not null && skipped < MaxSkippedKeys);
+        while (search.Due is not null);
         return hasFound;
     }
 
@@ -278,14 +273,12 @@ internal sealed class MailSweep(
     /// <summary>Wakes keys with messages that the previous search already found: their owners are not processing them.</summary>
     private async Task<bool> WakeStrandedAsync(Search search)
     {
-        var (hasFound, skipped) = (false, 0);
+        var (hasFound, skipsJobs) = (false, workers.RunJobsOf(search.Service));
         do
         {
-            var found = await connection.Store.FindMailAsync(search.Service, search.Mail, _stop.Token).ConfigureAwait(false);
-            DurableKey[] waiting = [.. found.Keys.Where(mail => mail.First <= search.NewestBefore).Select(mail => mail.Key)];
-            var stranded = await workers.SelectForOwnersAsync(waiting, _stop.Token).ConfigureAwait(false);
-            hasFound |= stranded.Count > 0;
-            skipped += waiting.Length - stranded.Count;
+            var found = await connection.Store.FindMailAsync(search.Service, search.Mail, _stop.Token, skipsJobs).ConfigureAwait(false);
+            DurableKey[] stranded = [.. found.Keys.Where(mail => mail.First <= search.NewestBefore).Select(mail => mail.Key)];
+            hasFound |= stranded.Length > 0;
             if (!search.WakeStranded(stranded))
             {
                 return true;
@@ -294,7 +287,7 @@ internal sealed class MailSweep(
             search.Newest = found.Keys.Select(mail => mail.First).Append(search.Newest).Max();
             search.Mail = found.Next;
         }
-        while (search.Mail is not null && skipped < MaxSkippedKeys);
+        while (search.Mail is not null);
         search.NewestBefore = search.Mail is null ? search.Newest : search.NewestBefore;
         return hasFound;
     }

@@ -34,6 +34,7 @@ internal static class EnvelopeCodec
         {
             WriteValue("\"parent\":"u8, links.Parent);
             WriteRaw("\"own\":"u8, links.IsOwn ? "true"u8 : default);
+            WriteRaw("\"replaced\":"u8, links.HasReplaced ? "true"u8 : default);
             WriteValue("\"sentAs\":"u8, links.SentAs);
             WriteValue("\"deletedIn\":"u8, links.DeletedIn);
             WriteValue("\"keeps\":"u8, links.Keeps);
@@ -91,6 +92,7 @@ internal static class EnvelopeCodec
         "reminder" => call with { ReminderCallName = value.GetString() },
         "parent" => call with { Links = GetLinks(call) with { Parent = value.Deserialize<ParentRow>() } },
         "own" => call with { Links = GetLinks(call) with { IsOwn = value.GetBoolean() } },
+        "replaced" => call with { Links = GetLinks(call) with { HasReplaced = value.GetBoolean() } },
         "sentAs" => call with { Links = GetLinks(call) with { SentAs = value.GetInt64() } },
         "deletedIn" => call with { Links = GetLinks(call) with { DeletedIn = value.GetInt64() } },
         "keeps" => call with { Links = GetLinks(call) with { Keeps = value.Deserialize<Guid[]>() } },

@@ -11,6 +11,9 @@ internal sealed record RowLinks
     /// <summary>Whether a key has sent the delayed message or the job to itself.</summary>
     public bool IsOwn { get; init; }
 
+    /// <summary>Whether the job has replaced another waiting job. It is then no mere repetition of the running attempt.</summary>
+    public bool HasReplaced { get; init; }
+
     /// <summary>The number that a delayed message had before it joined the end of its mailbox; otherwise null.</summary>
     public long? SentAs { get; init; }
 

@@ -20,9 +20,37 @@ public sealed class AdmissionPlanTests
     public void Accept_JobIsNotRunning_ReplacesItAndRunsNoLaterThanEither(string state, int? oldDue, int? newDue, string expected) =>
         Assert.Equal(expected, new KeyRows(Job(oldDue, Enum.Parse<WorkState>(state)), Job(newDue)).Admit());
 
+    [Theory]
+    [InlineData("Retrying")]
+    [InlineData("Failed")]
+    public void Accept_FailedAttemptHasEnqueuedItsSuccessor_KeepsItBehindTheJob(string state)
+    {
+        var rows = new KeyRows(Job(1, Enum.Parse<WorkState>(state)), Job(9, links: FromJob));
+
+        Assert.Equal($"1 {state} 1, 2 New 9", rows.Admit());
+        Assert.DoesNotContain(rows.All, row => row.AwaitsAdmission);
+        Assert.Empty(rows.Plan().GetChanges());
+    }
+
     [Fact]
-    public void Accept_FailedAttemptHasEnqueuedItsSuccessor_KeepsTheRetry() =>
-        Assert.Equal("1 Retrying 1", new KeyRows(Job(1, WorkState.Retrying), Job(9, links: FromJob)).Admit());
+    public void CreateRecord_WaitingJobIsCanceledDuringAnAttempt_LeavesTheRecordToThatAttempt()
+    {
+        var plan = new KeyRows(Job(state: WorkState.Running), Job(), Cancel(links: FromJob), Job(9, links: FromJob)).Plan();
+
+        Assert.Single(plan.Removed);
+        Assert.Null(AdmissionReports.CreateRecord(plan, new() { Name = "mail" }, Now));
+    }
+
+    [Fact]
+    public void Accept_QueuedJobIsReplacedTwice_KeepsTheTimeAtWhichItWasSent()
+    {
+        var rows = new KeyRows(Job(state: WorkState.Queued) with { Id = Guid.CreateVersion7(Now.AddMinutes(-5)) }, Job());
+        Assert.Equal("2 Queued -5", rows.Admit());
+
+        rows.Add(Job());
+
+        Assert.Equal("3 Queued -5", rows.Admit());
+    }
 
     [Fact]
     public void Accept_CrashedJobIsReplaced_MakesTheNewJobASuspect()

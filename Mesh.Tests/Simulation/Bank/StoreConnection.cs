@@ -103,13 +103,14 @@ internal sealed class StoreConnection(World world, StoreServer server, WorldProc
     public Task<IReadOnlyList<StoredMessage>> ListMailAsync(DurableKey key, IReadOnlyList<string> methods, int limit, bool areDelayed) =>
         RunAsync(database => database.ListMailAsync(key, methods, limit, areDelayed));
 
-    public Task<MailFound> FindMailAsync(string service, string from) => RunAsync(database => database.FindMailAsync(service, from));
+    public Task<MailFound> FindMailAsync(string service, string from, bool skipsJobs = false) =>
+        RunAsync(database => database.FindMailAsync(service, from, skipsJobs));
 
     public Task<IReadOnlyList<WaitingMail>> FindNewestMailAsync(string service, long after) =>
         RunAsync(database => database.FindNewestMailAsync(service, after));
 
-    public Task<DueFound> FindDueAsync(string service, DuePlace from, DateTimeOffset until) =>
-        RunAsync(database => database.FindDueAsync(service, from, until));
+    public Task<DueFound> FindDueAsync(string service, DuePlace from, DateTimeOffset until, bool skipsJobs = false) =>
+        RunAsync(database => database.FindDueAsync(service, from, until, skipsJobs));
 
     public Task<long> RemoveOldRepliesAsync(long? passed) => RunAsync(database => database.RemoveOldRepliesAsync(passed));
 

@@ -50,10 +50,11 @@ internal sealed class AppendedMessages(DbContext context, List<OutgoingMessage> 
         PostgresOutbox.Append(command, address, messages, _offer);
     }
 
-    /// <summary>Reads the number of the marked row. Reads to the end, because a deferred constraint fails only after that number.</summary>
+    /// <summary>Reads the number of the marked row.</summary>
+    /// <remarks>Reads to the end, because the commit can fail after the last row, and closing the reader would hide a cancellation.</remarks>
     public async ValueTask ReadAsync(DbCommand command, DbDataReader reader, bool isAsync)
     {
-        if (_offer is null || command != _command || reader.IsClosed)
+        if (command != _command || reader.IsClosed)
         {
             return;
         }

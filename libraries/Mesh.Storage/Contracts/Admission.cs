@@ -15,7 +15,7 @@ internal readonly record struct RowListing(DurableKey Key, DateTimeOffset? DueBy
 /// <param name="Record">Replaces the record of the key's job; null to store none.</param>
 internal sealed record Admission(DurableKey Key, IReadOnlyList<AdmissionChange> Changes, JobRecord? Record);
 
-/// <summary>A change that applies only while its row exists, has the expected state, and has no lease.</summary>
+/// <summary>A change that applies only while its row exists, has the expected state, and is new or has no lease.</summary>
 /// <param name="Row">The row.</param>
 /// <param name="Expected">The state in which the row was listed.</param>
 /// <param name="Update">The new columns; null deletes the row.</param>

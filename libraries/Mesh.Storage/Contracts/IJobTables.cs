@@ -47,9 +47,6 @@ internal interface IJobTables
     /// </summary>
     Task<bool> YieldAsync(DurableKey key, MessageName job, string label, DateTimeOffset due);
 
-    /// <summary>Returns those of the keys that have a wake time or a message. The other keys need only workers.</summary>
-    Task<IReadOnlyList<string>> FindOwnerKeysAsync(string service, IReadOnlyList<string> keys);
-
     /// <summary>Returns up to <see cref="PageSize"/> keys that have new rows, in order, starting at a key.</summary>
     Task<IReadOnlyList<string>> FindNewAsync(string service, string from);
 

@@ -184,7 +184,7 @@ internal interface IStateDatabase : IAsyncDisposable
     /// Finds the keys of a service that have messages that are neither postponed nor parked. Returns at most 1,000 keys in order, starting
     /// at a given key. A pass over all pages finds every message that was stored before the pass began, regardless of the message's number.
     /// </summary>
-    Task<MailFound> FindMailAsync(string service, string from);
+    Task<MailFound> FindMailAsync(string service, string from, bool skipsJobs = false);
 
     /// <summary>
     /// Looks at the store's 1,000 newest messages, and returns those of a service that are neither postponed nor parked, newest first. A key
@@ -198,7 +198,7 @@ internal interface IStateDatabase : IAsyncDisposable
     /// Finds the keys of a service whose wake time or postponed message is due by a given time. Returns at most 1,000 keys, earliest first,
     /// starting at a cursor.
     /// </summary>
-    Task<DueFound> FindDueAsync(string service, DuePlace from, DateTimeOffset until);
+    Task<DueFound> FindDueAsync(string service, DuePlace from, DateTimeOffset until, bool skipsJobs = false);
 
     /// <summary>
     /// Returns those of the given services for which <see cref="FindMailAsync"/> may find keys. A database that cannot check all services

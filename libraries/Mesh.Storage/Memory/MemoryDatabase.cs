@@ -130,15 +130,16 @@ internal sealed class MemoryDatabase(Safeguards? safeguards = null) : IStateData
         RunAsync(tables => (tables, tables.ListMail(key, methods, limit, areDelayed)));
 
     /// <inheritdoc/>
-    public Task<MailFound> FindMailAsync(string service, string from) => RunAsync(tables => (tables, tables.FindMail(service, from)));
+    public Task<MailFound> FindMailAsync(string service, string from, bool skipsJobs = false) =>
+        RunAsync(tables => (tables, tables.FindMail(service, from, skipsJobs)));
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<WaitingMail>> FindNewestMailAsync(string service, long after) =>
         ReadAsync(tables => tables.FindNewestMail(service, after));
 
     /// <inheritdoc/>
-    public Task<DueFound> FindDueAsync(string service, DuePlace from, DateTimeOffset until) =>
-        RunAsync(tables => (tables, tables.FindDue(service, from, until)));
+    public Task<DueFound> FindDueAsync(string service, DuePlace from, DateTimeOffset until, bool skipsJobs = false) =>
+        RunAsync(tables => (tables, tables.FindDue(service, from, until, skipsJobs)));
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<string>> FindServicesWithMailAsync(IReadOnlyList<string> services) =>

@@ -52,7 +52,10 @@ internal sealed class MemoryJobs(MemoryDatabase database) : IJobTables
             MessageItem[] items = [.. ended.ExceptBy(alive, item => item.Message.Seq).Take(IJobTables.PageSize)];
             foreach (var item in items)
             {
-                var row = item.Message with { LeaseUntil = null };
+                var due = item.Message is { State: not WorkState.New, ScheduledFor: { } time, LeaseUntil: { } end }
+                    ? new[] { time, end }.Min()
+                    : item.Message.Due;
+                var row = item.Message with { LeaseUntil = null, Due = due };
                 row = row.State == WorkState.Running ? row with { State = WorkState.Queued, Crashes = row.Crashes + 1 } : row;
                 tables = Replace(tables, item, row);
             }
@@ -64,15 +67,6 @@ internal sealed class MemoryJobs(MemoryDatabase database) : IJobTables
         tables.Messages.Find(key, job) is { } item && tables.Messages.HeldJobs(key.Service, label).Any(other => other.Message.Seq != job.Seq)
             ? (Replace(tables, item, item.Message with { State = WorkState.Scheduled, Due = due, LeaseUntil = null }), true)
             : (tables, false));
-
-    public Task<IReadOnlyList<string>> FindOwnerKeysAsync(string service, IReadOnlyList<string> keys) =>
-        database.ReadAsync<IReadOnlyList<string>>(tables =>
-        [
-            .. from name in keys
-               let key = new DurableKey(service, name)
-               where tables.Read(key)?.Stored.Wake is not null || tables.Messages.HasMessage(key)
-               select name,
-        ]);
 
     public Task<IReadOnlyList<string>> FindNewAsync(string service, string from) => database.ReadAsync<IReadOnlyList<string>>(tables =>
     [
@@ -145,7 +139,8 @@ internal sealed class MemoryJobs(MemoryDatabase database) : IJobTables
         var messages = tables.Messages;
         foreach (var change in admission.Changes)
         {
-            if (messages.Find(admission.Key, change.Row) is not { Message.LeaseUntil: null } item || item.Message.State != change.Expected)
+            if (messages.Find(admission.Key, change.Row) is not { } item || item.Message.State != change.Expected
+                || item.Message is { LeaseUntil: not null, State: not WorkState.New })
             {
                 return null;
             }

@@ -15,7 +15,6 @@ internal sealed record MemoryMessages
         NewOfKey,
         JobsOfKey,
         FailuresOfKey,
-        MessagesOfKey,
         DelayedOfKey,
         NamedMessages,
         HeldJobs,
@@ -86,8 +85,6 @@ internal sealed record MemoryMessages
     /// <summary>Returns the messages of a key that were delayed, and are not new.</summary>
     public IEnumerable<MessageItem> Delayed(DurableKey key) => Read(new(Index.DelayedOfKey, key.Service, key.Key));
 
-    public bool HasMessage(DurableKey key) => Lists.ContainsKey(new(Index.MessagesOfKey, key.Service, key.Key));
-
     public IEnumerable<MessageItem> HeldJobs(string service, string label) => Read(new(Index.HeldJobs, service, Label: label));
 
     /// <summary>Returns the rows that have a lease, by number.</summary>
@@ -121,7 +118,7 @@ internal sealed record MemoryMessages
         }
 
         var entries = new List<(ListName, DateTimeOffset)>();
-        var (isNew, isJob, isMessage) = (row.State == WorkState.New, row.Kind == WorkKind.Job, row.Kind == WorkKind.Message);
+        var (isNew, isJob, isMessage) = (row.AwaitsAdmission, row.Kind == WorkKind.Job, row.Kind == WorkKind.Message);
         var isUntaken = row is { State: WorkState.Queued or WorkState.Scheduled or WorkState.Retrying, LeaseUntil: null };
         var due = row.Due.GetValueOrDefault();
         Add(true, new(Index.OfKey, service, key));
@@ -133,7 +130,6 @@ internal sealed record MemoryMessages
         Add(isNew, new(Index.New, service));
         Add(isJob && !isNew, new(Index.JobsOfKey, service, key));
         Add(isJob && row is { IsHeld: true, Label: not null }, new(Index.HeldJobs, service, Label: row.Label));
-        Add(isMessage, new(Index.MessagesOfKey, service, key));
         Add(isMessage && !isNew && row.ScheduledFor is not null, new(Index.DelayedOfKey, service, key));
         Add(isMessage && !isNew && row.Label is not null, new(Index.NamedMessages, service, key, row.Label));
         Add(isMessage && row is { State: WorkState.Failed or WorkState.Retrying, IsRefused: false }, new(Index.FailuresOfKey, service, key));

@@ -175,9 +175,9 @@ internal sealed partial record MemoryTables
     ];
 
     /// <inheritdoc cref="IStateDatabase.FindMailAsync"/>
-    public MailFound FindMail(string service, string from) => MailFound.Of(
+    public MailFound FindMail(string service, string from, bool skipsJobs = false) => MailFound.Of(
     [
-        .. AllMail
+        .. SelectMail(skipsJobs)
             .Where(item => item.Key.Service == service && IsWaiting(item.Message) && string.CompareOrdinal(item.Key.Key, from) >= 0)
             .DistinctBy(item => item.Key)
             .OrderBy(item => item.Key)
@@ -196,10 +196,10 @@ internal sealed partial record MemoryTables
     ];
 
     /// <inheritdoc cref="IStateDatabase.FindDueAsync"/>
-    public DueFound FindDue(string service, DuePlace from, DateTimeOffset until)
+    public DueFound FindDue(string service, DuePlace from, DateTimeOffset until, bool skipsJobs = false)
     {
         var wakes = Rows.Select(row => (row.Key, Due: row.Value.Stored.Wake));
-        var postponed = AllMail.Select(entry => (entry.Key, entry.Message.Due));
+        var postponed = SelectMail(skipsJobs).Select(entry => (entry.Key, entry.Message.Due));
         var places = wakes.Concat(postponed)
             .Where(entry => entry.Due <= until && entry.Key.Service == service)
             .Select(entry => new DuePlace(entry.Due!.Value, entry.Key.Key))
@@ -209,6 +209,8 @@ internal sealed partial record MemoryTables
     }
 
     private static bool IsWaiting(StoredMessage row) => MemoryMessages.IsReady(row) && row.Due is null;
+
+    private IEnumerable<MessageItem> SelectMail(bool skipsJobs) => AllMail.Where(item => !skipsJobs || item.Message.Kind == WorkKind.Message);
 
     /// <summary>Finds a message by its identity. If the safeguard is off, finds the message by its number alone, in any mailbox.</summary>
     private MessageItem? Find(DurableKey key, MessageName name, Safeguards safeguards) =>

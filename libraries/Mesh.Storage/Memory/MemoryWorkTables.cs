@@ -17,7 +17,7 @@ internal sealed class MemoryWorkTables(MemoryDatabase database) : IWorkTables
         return new MessageCounts(
             Math.Min(queued.Count, limit),
             later.Count - retrying,
-            Math.Min(all.Count(row => row.LeaseUntil is not null), limit),
+            Math.Min(all.Count(IsLeasedAttempt), limit),
             retrying,
             Math.Min(all.Count(IsParked), limit))
         {
@@ -41,7 +41,10 @@ internal sealed class MemoryWorkTables(MemoryDatabase database) : IWorkTables
 
     public Task<IReadOnlyList<MessagePlace>> FindLeasedAsync(string service, long after, int limit) =>
         database.ReadAsync<IReadOnlyList<MessagePlace>>(
-            tables => [.. tables.Messages.Leased(service).Where(item => item.Message.Seq > after).Take(limit).Select(ToPlace)]);
+            tables =>
+            [
+                .. tables.Messages.Leased(service).Where(item => item.Message.Seq > after && IsLeasedAttempt(item.Message)).Take(limit).Select(ToPlace),
+            ]);
 
     public Task<IReadOnlyList<MessagePlace>> FindSetAsideAsync(DurableKey key) => database.ReadAsync<IReadOnlyList<MessagePlace>>(
         tables => [.. tables.Messages.OfKey(key).Where(item => item.Message.Due is not null || IsParked(item.Message)).Select(ToPlace)]);
@@ -89,6 +92,8 @@ internal sealed class MemoryWorkTables(MemoryDatabase database) : IWorkTables
 
     private static bool IsParked(StoredMessage row) => row.State == WorkState.Failed;
 
+    private static bool IsLeasedAttempt(StoredMessage row) => row.IsHeld && row.LeaseUntil is not null;
+
     private static bool IsQueued(StoredMessage row, DateTimeOffset now) => !IsParked(row) && row.LeaseUntil is null && !(row.Due > now);
 
     private static bool IsFrom(string key, string from) => TextOrder.Instance.Compare(key, from) >= 0;
@@ -103,7 +108,7 @@ internal sealed class MemoryWorkTables(MemoryDatabase database) : IWorkTables
     private static bool Qualifies(StoredMessage row, MessageChange change, DateTimeOffset now) => change switch
     {
         MessageChange.DeleteBlocked => IsQueued(row, now),
-        _ when row.IsHeld => false,
+        _ when row.IsHeld || row.LeaseUntil is not null => false,
         MessageChange.RetryParked or MessageChange.DeleteParked => IsParked(row),
         MessageChange.RunPostponed or MessageChange.DeletePostponed => row.Due > now,
         _ => IsQueued(row, now),

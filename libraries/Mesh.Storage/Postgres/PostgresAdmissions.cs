@@ -97,7 +97,7 @@ internal static class PostgresAdmissions
         {start} changes as materialized (
           select i.*, (select true from mesh_message m
                         where m.seq = i.seq and m.id is not distinct from i.id and m.service = i.service and m.key = i.key
-                          and m.state = i.expected and m.lease_until is null for update skip locked) as is_locked
+                          and m.state = i.expected and (m.lease_until is null or m.state = 'new') for update skip locked) as is_locked
             from {source} unnest({PostgresRows.ListParameters(1, 15)}) as i(n, service, key, seq, id, expected, moves, {PostgresRows.UpdateColumns})
         ), lost as materialized (
           select n from changes where is_locked is null

@@ -213,15 +213,15 @@ internal sealed class PostgresDatabase : IStateDatabase, IPipelinedTakes
         _mailboxes.ListMailAsync(key, methods, limit, areDelayed);
 
     /// <inheritdoc/>
-    public Task<MailFound> FindMailAsync(string service, string from) => _mailboxes.FindMailAsync(service, from);
+    public Task<MailFound> FindMailAsync(string service, string from, bool skipsJobs = false) => _mailboxes.FindMailAsync(service, from, skipsJobs);
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<WaitingMail>> FindNewestMailAsync(string service, long after) =>
         _mailboxes.FindNewestMailAsync(service, after);
 
     /// <inheritdoc/>
-    public Task<DueFound> FindDueAsync(string service, DuePlace from, DateTimeOffset until) =>
-        _mailboxes.FindDueAsync(service, from, until);
+    public Task<DueFound> FindDueAsync(string service, DuePlace from, DateTimeOffset until, bool skipsJobs = false) =>
+        _mailboxes.FindDueAsync(service, from, until, skipsJobs);
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<string>> FindServicesWithMailAsync(IReadOnlyList<string> services) =>

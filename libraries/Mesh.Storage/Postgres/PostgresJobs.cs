@@ -42,7 +42,8 @@ internal sealed class PostgresJobs(PostgresConnections connections) : IJobTables
     public const string Rescue = $"""
         {PostgresStatements.Unsynced}
         update mesh_message
-           set lease_until = null, state = case state when 'running' then 'queued' else state end, crashes = crashes + (state = 'running')::integer
+           set lease_until = null, state = case state when 'running' then 'queued' else state end, crashes = crashes + (state = 'running')::integer,
+               due = {JobSql.DueAfterRescue}
           from unsynced where seq = any (array(
             select seq from mesh_message
              where service between $1 and $1 and {RowSql.IsLeased} and lease_until <= $2 and seq not in (select unnest($3))
@@ -69,7 +70,6 @@ internal sealed class PostgresJobs(PostgresConnections connections) : IJobTables
 
     public static readonly string TakeReady = CreateTake(FromReady("$1", "$5", NotSkipped));
     public static readonly string TakeDue = CreateTake(FromDue("$1", "$5", "$6", NotSkipped));
-    public static readonly string FindOwnerKeys = $"select k.name from unnest($2) as k(name) where {JobSql.IsOwnerKey("$1", "k.name")}";
 
     private static readonly string End = $"""
         with done as (
@@ -129,9 +129,6 @@ internal sealed class PostgresJobs(PostgresConnections connections) : IJobTables
         var id = new NpgsqlParameter { Value = (object?)job.Id ?? DBNull.Value, NpgsqlDbType = NpgsqlDbType.Uuid };
         return await connections.QueryAsync(Yield, [key.Service, label, key.Key, job.Seq, id, due], _ => true).ConfigureAwait(false) is [_];
     }
-
-    public async Task<IReadOnlyList<string>> FindOwnerKeysAsync(string service, IReadOnlyList<string> keys) =>
-        await connections.QueryAsync(FindOwnerKeys, [service, keys.ToArray()], row => row.GetString(0)).ConfigureAwait(false);
 
     public async Task<IReadOnlyList<string>> FindNewAsync(string service, string from) =>
         await connections.QueryAsync(PostgresAdmissions.FindNew, [service, from], row => row.GetString(0)).ConfigureAwait(false);

@@ -41,17 +41,9 @@ internal sealed class PostgresMailboxes(PostgresConnections connections)
     public static readonly string Count = $"select count(*) from ({RowSql.SelectAll("1", "service = $1 and key = $2")} limit $3) as few";
 
     /// <summary>Goes from key to key in the index, however many messages each of them has.</summary>
-    public const string FindMail = $"""
-        with recursive found as (
-          (select key, seq, 1 as n from mesh_message where service = $1 and key >= $2 and {IsWaiting} order by key, seq limit 1)
-          union all
-          select next.key, next.seq, found.n + 1
-            from found cross join lateral (
-              select key, seq from mesh_message where service = $1 and key > found.key and {IsWaiting} order by key, seq limit 1) as next
-           where found.n <= 1000
-        )
-        select key, seq from found
-        """;
+    public static readonly string FindMail = CreateFindMail(filter: "");
+
+    public static readonly string FindMailWithoutJobs = CreateFindMail(RowSql.OnlyMessages);
 
     /// <summary>Filters after the limit, so that the cost does not depend on the messages of other services.</summary>
     public const string FindNewestMail = $"""
@@ -59,15 +51,9 @@ internal sealed class PostgresMailboxes(PostgresConnections connections)
          where service = $1 and {IsWaiting} order by seq desc
         """;
 
-    public const string FindDue = """
-        select due, key from (
-          (select wake as due, key from mesh_state
-            where service = $1 and (wake, key) >= ($2, $3) and wake <= $4 order by wake, key limit 1001)
-          union all
-          (select due, key from mesh_message
-            where service = $1 and (due, key) >= ($2, $3) and due <= $4 order by due, key limit 1001)
-        ) as places order by due, key limit 1001
-        """;
+    public static readonly string FindDue = CreateFindDue(filter: "");
+
+    public static readonly string FindDueWithoutJobs = CreateFindDue(RowSql.OnlyMessages);
 
     /// <summary>Reads at most one index entry for each service. With <c>exists</c>, the planner could read a whole index instead.</summary>
     public const string FindServicesWithMail = $"""
@@ -202,8 +188,8 @@ internal sealed class PostgresMailboxes(PostgresConnections connections)
             .ConfigureAwait(false);
 
     /// <inheritdoc cref="IStateDatabase.FindMailAsync"/>
-    public Task<MailFound> FindMailAsync(string service, string from) => connections.RunAsync(
-        FindMail,
+    public Task<MailFound> FindMailAsync(string service, string from, bool skipsJobs = false) => connections.RunAsync(
+        skipsJobs ? FindMailWithoutJobs : FindMail,
         parameters =>
         {
             Add(parameters, service);
@@ -223,8 +209,8 @@ internal sealed class PostgresMailboxes(PostgresConnections connections)
             rows => ReadWaitingAsync(rows, service));
 
     /// <inheritdoc cref="IStateDatabase.FindDueAsync"/>
-    public Task<DueFound> FindDueAsync(string service, DuePlace from, DateTimeOffset until) => connections.RunAsync(
-        FindDue,
+    public Task<DueFound> FindDueAsync(string service, DuePlace from, DateTimeOffset until, bool skipsJobs = false) => connections.RunAsync(
+        skipsJobs ? FindDueWithoutJobs : FindDue,
         parameters =>
         {
             Add(parameters, service);
@@ -260,6 +246,28 @@ internal sealed class PostgresMailboxes(PostgresConnections connections)
             Add(parameters, until);
         },
         ReadServicesAsync);
+
+    private static string CreateFindMail(string filter) => $"""
+        with recursive found as (
+          (select key, seq, 1 as n from mesh_message where service = $1 and key >= $2 and {IsWaiting} {filter} order by key, seq limit 1)
+          union all
+          select next.key, next.seq, found.n + 1
+            from found cross join lateral (
+              select key, seq from mesh_message where service = $1 and key > found.key and {IsWaiting} {filter} order by key, seq limit 1) as next
+           where found.n <= 1000
+        )
+        select key, seq from found
+        """;
+
+    private static string CreateFindDue(string filter) => $"""
+        select due, key from (
+          (select wake as due, key from mesh_state
+            where service = $1 and (wake, key) >= ($2, $3) and wake <= $4 order by wake, key limit 1001)
+          union all
+          (select due, key from mesh_message
+            where service = $1 and (due, key) >= ($2, $3) and due <= $4 {filter} order by due, key limit 1001)
+        ) as places order by due, key limit 1001
+        """;
 
     private static async Task<IReadOnlyList<WaitingMail>> ReadWaitingAsync(NpgsqlDataReader rows, string service)
     {

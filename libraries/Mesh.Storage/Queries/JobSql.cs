@@ -20,6 +20,10 @@ internal static class JobSql
         and (select 1 from mesh_message o where o.service = m.service and o.key = m.key and {RowSql.IsNew} limit 1) is null
         """;
 
+    /// <summary>A delayed job is due again when its lease is removed. By its number, it would wait behind the whole backlog.</summary>
+    public const string DueAfterRescue =
+        "case when state = 'new' or scheduled_for is null then due when scheduled_for < lease_until then scheduled_for else lease_until end";
+
     /// <summary>Selects the last keys of each index for <see cref="IJobTables.ListRunKeysAsync"/>.</summary>
     /// <remarks>A due time begins with a digit, and the colon follows the digits.</remarks>
     public static string ListRunKeys(string service, string prefix, string limit, string isRunKey)
@@ -35,10 +39,4 @@ internal static class JobSql
                order by key desc limit {limit}) as runs
             """));
     }
-
-    /// <summary>The condition of <see cref="IJobTables.FindOwnerKeysAsync"/>.</summary>
-    public static string IsOwnerKey(string service, string key) => $"""
-        ((select wake from mesh_state where service = {service} and key = {key}) is not null
-         or ({RowSql.SelectAll("1", $"service = {service} and key = {key} and kind = 'message'")} limit 1) is not null)
-        """;
 }

@@ -159,7 +159,7 @@ internal abstract class SqlWorkTables : IWorkTables
     /// <remarks>With <c>service = $1</c>, the primary key would also have this order.</remarks>
     private static string SelectLeased(string after) =>
         $"select key, seq, due from mesh_message where (service, seq) > ($1, {after}) and service <= $1 and {RowSql.IsLeased} "
-        + "order by service, seq limit $3";
+        + "and state <> 'new' order by service, seq limit $3";
 
     private static string Rows(string condition, string order) =>
         $"(select seq, lane, due, scheduled_for from mesh_message where service = $1 and {condition} order by {order} limit $3) as few";

@@ -59,7 +59,7 @@ internal static class SqliteAdmissions
     }
 
     private static bool IsAsExpected(SqliteSession session, DurableKey key, AdmissionChange change) => session.First(
-        $"select state = $4 and lease_until is null from mesh_message where {SqliteStatements.MessageCondition}",
+        $"select state = $4 and (lease_until is null or state = 'new') from mesh_message where {SqliteStatements.MessageCondition}",
         row => row.GetBoolean(0),
         change.Row.Seq, SqliteReplies.Bytes(change.Row.Id), key.Service, key.Key, RowSql.ToText(change.Expected));
 

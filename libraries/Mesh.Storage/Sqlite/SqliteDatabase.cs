@@ -118,16 +118,16 @@ internal sealed class SqliteDatabase : IStateDatabase
         _reader!.RunAsync(session => SqliteMailboxes.List(session, key, methods, limit, areDelayed));
 
     /// <inheritdoc/>
-    public Task<MailFound> FindMailAsync(string service, string from) =>
-        _reader!.RunAsync(session => SqliteMailboxes.FindMail(session, service, from));
+    public Task<MailFound> FindMailAsync(string service, string from, bool skipsJobs = false) =>
+        _reader!.RunAsync(session => SqliteMailboxes.FindMail(session, service, from, skipsJobs));
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<WaitingMail>> FindNewestMailAsync(string service, long after) =>
         _reader!.RunAsync(session => SqliteMailboxes.FindNewestMail(session, service, after));
 
     /// <inheritdoc/>
-    public Task<DueFound> FindDueAsync(string service, DuePlace from, DateTimeOffset until) =>
-        _reader!.RunAsync(session => SqliteMailboxes.FindDue(session, service, from, until));
+    public Task<DueFound> FindDueAsync(string service, DuePlace from, DateTimeOffset until, bool skipsJobs = false) =>
+        _reader!.RunAsync(session => SqliteMailboxes.FindDue(session, service, from, until, skipsJobs));
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<string>> FindServicesWithMailAsync(IReadOnlyList<string> services) =>

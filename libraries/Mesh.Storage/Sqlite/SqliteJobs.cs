@@ -12,7 +12,6 @@ internal sealed class SqliteJobs(SqliteSession writer, SqliteSession reader, Fun
     private const string SelectFree =
         $"select {RowSql.Columns} from mesh_message m where service = $0 and seq not in (select value from json_each($1)) and {JobSql.IsFree}";
 
-    private static readonly string IsOwnerKey = $"select {JobSql.IsOwnerKey("$0", "$1")}";
 
     /// <summary>Replaces the record of a key's job. Does nothing without a record.</summary>
     public static void Record(SqliteSession session, DurableKey key, JobRecord? record)
@@ -58,7 +57,8 @@ internal sealed class SqliteJobs(SqliteSession writer, SqliteSession reader, Fun
     public Task<IReadOnlyList<string>> RescueAsync(string service, DateTimeOffset endedBy, long[] alive) =>
         writer.WriteAsync<IReadOnlyList<string>>(isDurable: false, session => session.All(
             $"""
-            update mesh_message set lease_until = null, state = iif(state = 'running', 'queued', state), crashes = crashes + (state = 'running')
+            update mesh_message set lease_until = null, state = iif(state = 'running', 'queued', state), crashes = crashes + (state = 'running'),
+                   due = {JobSql.DueAfterRescue}
              where seq in (select seq from mesh_message
                             where service = $0 and {RowSql.IsLeased} and lease_until <= $1 and seq not in (select value from json_each($2))
                             order by seq limit $3)
@@ -76,9 +76,6 @@ internal sealed class SqliteJobs(SqliteSession writer, SqliteSession reader, Fun
                               and {RowSql.MessageKey} is null and kind = 'job' and seq <> $0 and {RowSql.IsHeld})
             """,
             job.Seq, SqliteReplies.Bytes(job.Id), key.Service, key.Key, label, due.ToUnixTimeMilliseconds()) > 0);
-
-    public Task<IReadOnlyList<string>> FindOwnerKeysAsync(string service, IReadOnlyList<string> keys) =>
-        reader.RunAsync<IReadOnlyList<string>>(session => [.. keys.Where(key => session.First(IsOwnerKey, row => row.GetBoolean(0), service, key))]);
 
     public Task<IReadOnlyList<string>> FindNewAsync(string service, string from) => reader.RunAsync<IReadOnlyList<string>>(session => session.All(
         $"select distinct key from mesh_message where service = $0 and key >= $1 and {RowSql.IsNew} order by key limit $2",

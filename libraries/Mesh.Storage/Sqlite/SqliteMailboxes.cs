@@ -124,9 +124,9 @@ internal static class SqliteMailboxes
         session.All(ListOfKey, ReadMessage, key.Service, key.Key, JsonSerializer.Serialize(methods), limit, areDelayed);
 
     /// <summary>Goes from key to key in the index, however many messages each of them has.</summary>
-    public static MailFound FindMail(SqliteSession session, string service, string from)
+    public static MailFound FindMail(SqliteSession session, string service, string from, bool skipsJobs = false)
     {
-        var keys = new List<WaitingMail>();
+        var (keys, kind) = (new List<WaitingMail>(), skipsJobs ? RowSql.OnlyMessages : "");
         for (var next = Find(">=", from); next is { } found && keys.Count <= MailFound.PageSize; next = Find(">", found.Key.Key))
         {
             keys.Add(found);
@@ -135,7 +135,7 @@ internal static class SqliteMailboxes
         return MailFound.Of(keys);
 
         WaitingMail? Find(string after, string key) => session.First<WaitingMail?>(
-            $"select key, seq from mesh_message where service = $0 and key {after} $1 and {IsWaiting} order by key, seq limit 1",
+            $"select key, seq from mesh_message where service = $0 and key {after} $1 and {IsWaiting} {kind} order by key, seq limit 1",
             row => new WaitingMail(new DurableKey(service, row.GetString(0)), row.GetInt64(1)),
             service, key);
     }
@@ -170,16 +170,16 @@ internal static class SqliteMailboxes
         JsonSerializer.Serialize(services), from.ToUnixTimeMilliseconds(), until.ToUnixTimeMilliseconds());
 
     /// <summary>Finds the keys that have something due.</summary>
-    public static DueFound FindDue(SqliteSession session, string service, DuePlace from, DateTimeOffset until) => DueFound.Of(
+    public static DueFound FindDue(SqliteSession session, string service, DuePlace from, DateTimeOffset until, bool skipsJobs = false) => DueFound.Of(
         service,
         session.All(
-            """
+            $"""
             select * from (
               select * from (select wake as due, key from mesh_state
                 where service = $0 and (wake, key) >= ($1, $2) and wake <= $3 order by wake, key limit 1001)
               union all
               select * from (select due, key from mesh_message
-                where service = $0 and (due, key) >= ($1, $2) and due <= $3 order by due, key limit 1001)
+                where service = $0 and (due, key) >= ($1, $2) and due <= $3 {(skipsJobs ? RowSql.OnlyMessages : "")} order by due, key limit 1001)
             ) order by due, key limit 1001
             """,
             row => new DuePlace(DateTimeOffset.FromUnixTimeMilliseconds(row.GetInt64(0)), row.GetString(1)),

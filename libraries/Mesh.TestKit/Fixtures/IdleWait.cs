@@ -91,7 +91,7 @@ internal static class IdleWait
             }
         }
 
-        await WakeAsync(nodes, keys, storing.GetRequiredService<MailNotices>(), cancellationToken).ConfigureAwait(false);
+        await WakeAsync(nodes, keys, store, storing.GetRequiredService<MailNotices>(), cancellationToken).ConfigureAwait(false);
         return keys.DistinctBy(key => key.Service).Select(key => $"a message or reminder of {key}");
 
         bool IsStrict(string service) =>
@@ -120,14 +120,23 @@ internal static class IdleWait
     }
 
     /// <summary>Leaves jobs to the workers, as the sweep does, and wakes the other keys.</summary>
-    private static async Task WakeAsync(IServiceProvider[] nodes, List<DurableKey> keys, MailNotices notices, CancellationToken cancellationToken)
+    private static async Task WakeAsync(
+        IServiceProvider[] nodes, List<DurableKey> keys, StateStore store, MailNotices notices, CancellationToken cancellationToken)
     {
         foreach (var service in keys.GroupBy(key => key.Service))
         {
             var offering = nodes.Where(node => GetHosts(node).Any(host => host.Definition.Name == service.Key))
                 .Select(node => node.GetRequiredService<NodeWorkers>())
                 .ToList();
-            foreach (var key in await offering[0].SelectForOwnersAsync([.. service], cancellationToken).ConfigureAwait(false))
+            var owned = service.AsEnumerable();
+            if (offering[0].RunJobsOf(service.Key))
+            {
+                var ready = await store.FindMailAsync(service.Key, from: null, cancellationToken, skipsJobs: true).ConfigureAwait(false);
+                var due = await store.FindDueAsync(service.Key, from: null, TimeSpan.Zero, cancellationToken, skipsJobs: true).ConfigureAwait(false);
+                owned = service.Intersect(ready.Keys.Select(mail => mail.Key).Concat(due.Keys));
+            }
+
+            foreach (var key in owned)
             {
                 notices.TryAdd(key, isNewMessage: false);
             }

@@ -17,7 +17,7 @@ public sealed class RoundTripCountTests(SharedPostgres postgres) : IClassFixture
     private static readonly string[] PeriodicStatements =
     [
         "mesh_node", PostgresStatements.Check, PostgresMailboxes.FindServicesWithMail, PostgresMailboxes.FindServicesWithDueWork,
-        PostgresMailboxes.FindMail, PostgresMailboxes.FindDue,
+        PostgresMailboxes.FindMail, PostgresMailboxes.FindDue, PostgresMailboxes.FindMailWithoutJobs, PostgresMailboxes.FindDueWithoutJobs,
     ];
 
     [PostgresFact]

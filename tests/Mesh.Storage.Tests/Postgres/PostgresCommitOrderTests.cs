@@ -20,6 +20,25 @@ public sealed class PostgresCommitOrderTests(PostgresServer server) : StoreTest(
     public Task Commit_FirstInsertCommitsLast_GetsTheHigherOrder() => AssertOrderAsync(ConnectionString, Outbox);
 
     [StoreFact]
+    public async Task Statement_CanceledWhileItsDeferredTriggerRuns_ReportsTheFailure()
+    {
+        await Beside.QueryAsync("""
+            create table probe (number integer);
+            create function wait() returns trigger language plpgsql as 'begin perform pg_sleep(60); return null; end';
+            create constraint trigger wait after insert on probe deferrable initially deferred for each row execute function wait();
+            """);
+        var connection = new NpgsqlConnection(ConnectionString);
+        await connection.OpenAsync();
+        await using var session = new PostgresSession(connection, static session => session.CloseAsync());
+
+        // The rows exceed the server's buffer, so most of them arrive before the trigger runs.
+        var insert = session.RunAsync(
+            "insert into probe values (1) returning repeat('x', 100000)", _ => { }, rows => rows.ReadAsync(), seconds: 1);
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => insert);
+    }
+
+    [StoreFact]
     public async Task Export_FirstInsertCommitsLast_HasTheCommitOrder()
     {
         await AssertOrderAsync(ConnectionString, Outbox);

@@ -133,7 +133,6 @@ public sealed class PostgresJobCostTests(PostgresServer server)
         await AddAsync("Take due jobs", () => jobs.TakeAsync(new("mail", new(null, DateTimeOffset.UnixEpoch), 2, Now, LeaseEnd)));
         await AddAsync("Take ready jobs", async () => rows = await jobs.TakeAsync(new("mail", new(0, null), 2, Now, LeaseEnd)));
         await AddAsync("Take behind scheduled messages", () => database.TakeAsync([new(new("mail", "timers"), 16)], Now));
-        await AddAsync("FindOwnerKeys", () => jobs.FindOwnerKeysAsync("mail", [rows[0].Key.Key, "busy", "timers", "unknown"]));
         await AddAsync("FindServicesWithDueWork", () => database.FindServicesWithDueWorkAsync(["other"], KeyWake.Earliest, Now));
         await AddAsync("FindNew", () => jobs.FindNewAsync("mail", ""));
         await AddAsync("FindLeased", () => database.Work.FindLeasedAsync("mail", 0, 20));

@@ -39,7 +39,6 @@ public sealed class SqliteRowCostTests() : StoreTest(new SqliteTestDatabase())
         await AddAsync("Rescue", () => jobs.RescueAsync(Service, Now, []));
         await AddAsync("List new rows", () => jobs.ListAsync([new(Key("new"), Now), new(Key("job/new/00001"), Now)]));
         await AddAsync("FindNew", () => jobs.FindNewAsync(Service, ""));
-        await AddAsync("FindOwnerKeys", () => jobs.FindOwnerKeysAsync(Service, ["queued", "new", "failed", "job/queued/00001"]));
         var job = (await jobs.ListAsync([new(Key("job/queued/00001"))]))[0][0];
         await AddAsync("Yield", () => jobs.YieldAsync(Key("job/queued/00001"), job.Name, job.Label!, Now));
         foreach (var key in new[] { "queued", "new", "scheduled", "retrying", "failed", "none" }.Select(Key))

@@ -121,6 +121,32 @@ public sealed class JobChainTests(ITestOutputHelper output) : ClusterTest(output
     }
 
     [Fact]
+    public async Task Chain_OnlyTheFailedAttemptEnqueues_RunsTheSuccessorAfterTheRetry()
+    {
+        await StartAndHoldAsync(isStateful: false, "hold once");
+
+        await ReleaseAsync();
+
+        Assert.Equal(["hold once", "hold once", "next"], Work.Started);
+        Assert.Empty(_cluster.Database.Tables.AllMail);
+    }
+
+    [Fact]
+    public async Task Chain_JobWithASuccessorIsParked_ShowsOnlyThatJobUntilItIsCanceled()
+    {
+        await StartAndHoldAsync(isStateful: false, "hold enqueue fail");
+        await ReleaseAsync();
+        await _cluster.AdvanceAsync(120 * Minute);
+
+        Assert.Equal(MeshJobState.Failed, (await _cluster.FindJobAsync<IFeeds>(Id))?.State);
+        Assert.Empty((await _cluster.Background.ListAsync(new() { Name = "feeds", State = BackgroundState.Running })).Items);
+        Assert.True(await _cluster.CancelJobAsync<IFeeds>(Id));
+        await _cluster.WaitUntilIdleAsync();
+        Assert.Empty(_cluster.Database.Tables.AllMail);
+        Assert.DoesNotContain("next", Work.Started);
+    }
+
+    [Fact]
     public async Task Delete_QueuedWorkWhileACanceledJobRuns_KeepsTheCancellation()
     {
         await StartAndHoldAsync(isStateful: false, "hold fail");
@@ -168,8 +194,15 @@ public sealed class JobChainTests(ITestOutputHelper output) : ClusterTest(output
                 "cancel" => send(messages => messages.Job<IFeeds>(Id).Cancel()).AsTask(),
                 "enqueue" => send(EnqueueNext).AsTask(),
                 "fail" => throw new IOException("The feed is down."),
+                "once" when work.Started.Count == 1 => EnqueueAndFailAsync(),
                 _ => other(word),
             });
+        }
+
+        async Task EnqueueAndFailAsync()
+        {
+            await send(EnqueueNext);
+            throw new IOException("The feed is down.");
         }
     }
 

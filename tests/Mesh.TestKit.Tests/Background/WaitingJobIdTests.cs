@@ -131,6 +131,7 @@ public sealed class WaitingJobIdTests(ITestOutputHelper output) : ClusterTest(ou
     [InlineData(true, "hold", "hold")]
     [InlineData(false, "other", "hold other")]
     [InlineData(false, "hold other", "hold other")]
+    [InlineData(false, "other hold", "hold hold")]
     public async Task Enqueue_OptionIsOff_DropsOnlyAnEqualCallDuringTheAttempt(bool isStateful, string enqueued, string started)
     {
         await StartSearchAsync(isStateful);
@@ -138,6 +139,7 @@ public sealed class WaitingJobIdTests(ITestOutputHelper output) : ClusterTest(ou
         await WaitUntilAsync(() => !Work.Started.IsEmpty);
 
         await RebuildAsync(enqueued.Split(' '));
+        await _cluster.Settle();
         _release.SetResult();
         await _cluster.WaitUntilIdleAsync();
 

@@ -102,12 +102,13 @@ internal sealed class UnsafeDatabase(IStateDatabase inner, Safeguards safeguards
     public Task<IReadOnlyList<StoredMessage>> ListMailAsync(DurableKey key, IReadOnlyList<string> methods, int limit, bool areDelayed) =>
         inner.ListMailAsync(key, methods, limit, areDelayed);
 
-    public Task<MailFound> FindMailAsync(string service, string from) => inner.FindMailAsync(service, from);
+    public Task<MailFound> FindMailAsync(string service, string from, bool skipsJobs = false) => inner.FindMailAsync(service, from, skipsJobs);
 
     public Task<IReadOnlyList<WaitingMail>> FindNewestMailAsync(string service, long after) =>
         inner.FindNewestMailAsync(service, after);
 
-    public Task<DueFound> FindDueAsync(string service, DuePlace from, DateTimeOffset until) => inner.FindDueAsync(service, from, until);
+    public Task<DueFound> FindDueAsync(string service, DuePlace from, DateTimeOffset until, bool skipsJobs = false) =>
+        inner.FindDueAsync(service, from, until, skipsJobs);
 
     public Task<long> RemoveOldRepliesAsync(long? passed) => inner.RemoveOldRepliesAsync(passed);
 

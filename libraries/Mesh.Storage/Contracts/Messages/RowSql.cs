@@ -27,6 +27,8 @@ internal static class RowSql
 
     public const string IsFailed = "lane = 'failed'";
 
+    public const string OnlyMessages = "and kind = 'message'";
+
     public const string IsReadyJob = $"{IsReady} and kind = 'job' and due is null";
 
     public const string IsNamed = "name is not null and lane <> 'new'";
@@ -35,10 +37,10 @@ internal static class RowSql
     public const string MessageKey = "(case when kind = 'message' then key end)";
 
     /// <inheritdoc cref="StoredMessage.IsHeld"/>
-    public const string IsHeld = "(state = 'running' or lease_until is not null)";
+    public const string IsHeld = "(state = 'running' or (lease_until is not null and state <> 'new'))";
 
     /// <summary>Returns the name of each index, and its columns with its condition.</summary>
-    /// <remarks>The column <c>kind</c> at the end of an index lets a search for a key's job skip the key's messages without reading them.</remarks>
+    /// <remarks>The column <c>kind</c> at the end of an index lets a search skip the rows of the other kind without reading them.</remarks>
     /// <param name="newOrder">The column, or the expression in parentheses, that orders the new rows of a key.</param>
     public static (string Name, string Definition)[] GetIndexes(string newOrder) =>
     [
@@ -47,7 +49,7 @@ internal static class RowSql
         ("mesh_message_aside", $"(service, key, lane, due, seq, kind) where {IsSetAside}"),
         ("mesh_message_job", $"(service, seq) where {IsReadyJob}"),
         ("mesh_message_leased", $"(service, seq) where {IsLeased}"),
-        ("mesh_message_due", "(service, due, key) where due is not null"),
+        ("mesh_message_due", "(service, due, key, kind) where due is not null"),
         ("mesh_message_failed", $"(service, key, seq) where {IsFailed}"),
         ("mesh_message_name", $"(service, name, {MessageKey}) where {IsNamed}"),
     ];

@@ -58,7 +58,10 @@ internal sealed record StoredMessage(long Seq, string Method, byte[] Body)
     public MessageName Name => new(Seq, Id);
 
     /// <summary>Whether an attempt of the row may be running.</summary>
-    public bool IsHeld => State == WorkState.Running || LeaseUntil is not null;
+    public bool IsHeld => State == WorkState.Running || (LeaseUntil is not null && State != WorkState.New);
+
+    /// <summary>Whether the row keeps its key's job from being taken. A new row with a lease waits behind that job's retry instead.</summary>
+    public bool AwaitsAdmission => State == WorkState.New && LeaseUntil is null;
 
     /// <summary>Returns the row after a write.</summary>
     public StoredMessage With(in RowUpdate update) => this with

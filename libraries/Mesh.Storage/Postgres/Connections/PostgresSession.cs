@@ -161,7 +161,7 @@ internal sealed class PostgresSession : IAsyncDisposable
         try
         {
             await using var rows = await batch.ExecuteReaderAsync().ConfigureAwait(false);
-            await ReadAsync(rows, SkipResultsAsync).ConfigureAwait(false);
+            await ReadAsync(rows, static _ => Task.FromResult(true)).ConfigureAwait(false);
         }
         finally
         {
@@ -187,16 +187,6 @@ internal sealed class PostgresSession : IAsyncDisposable
 
     /// <summary>Gives the session back, for others to use.</summary>
     public ValueTask DisposeAsync() => _release(this);
-
-    /// <summary>Closing the reader would skip them too, but it hides a cancellation, and the batch would seem to have succeeded.</summary>
-    private static async Task<bool> SkipResultsAsync(NpgsqlDataReader rows)
-    {
-        while (await rows.NextResultAsync().ConfigureAwait(false))
-        {
-        }
-
-        return true;
-    }
 
     private static void Cancel(IDisposable? statement)
     {
@@ -234,7 +224,12 @@ internal sealed class PostgresSession : IAsyncDisposable
     private async Task<T> ReadAsync<T>(NpgsqlDataReader rows, Func<NpgsqlDataReader, Task<T>> read)
     {
         var result = await read(rows).ConfigureAwait(false);
-        await rows.CloseAsync().ConfigureAwait(false); // the transaction ends after the last row: an error or a notice may come
+
+        // The transaction ends after the last row, so an error or a notice may still come. Closing the reader would hide a cancellation.
+        while (await rows.NextResultAsync().ConfigureAwait(false))
+        {
+        }
+
         return _isUnconfirmed ? throw PostgresFaults.Unconfirmed() : result;
     }
 }

@@ -26,10 +26,11 @@ internal static class PostgresMessageSchema
     /// The function has the rights of its owner, because a sender may have only the privilege to insert into <c>mesh_outbox</c>. It takes
     /// its search path from the trigger, so it survives a renamed schema, and it therefore refuses a table of another schema. It finds
     /// the row by <c>ctid</c>, because a search in an index would make serializable senders conflict with each other.
+    /// The short lock timeout of a send must not apply to the wait for a new page of the table.
     /// </remarks>
     public static string CreateCommitOrder { get; } = $"""
         create or replace function {CommitOrder}() returns trigger language plpgsql security definer
-          set search_path = pg_catalog, pg_temp set enable_seqscan = off set enable_tidscan = on set jit = off as $order$
+          set search_path = pg_catalog, pg_temp set enable_seqscan = off set enable_tidscan = on set jit = off set lock_timeout = 0 as $order$
         begin
           perform set_config('search_path', 'pg_catalog, ' || p.pronamespace::regnamespace::text || ', pg_temp', true)
              from pg_trigger t join pg_proc p on p.oid = t.tgfoid

@@ -104,7 +104,8 @@ public sealed partial class PostgresPlanTests : StoreTest
         await AssertAsync("mesh_message_pkey", PostgresJobs.Move, $"bigint[], uuid[], timestamptz[], {Updates}");
         await AssertAsync("mesh_message_leased mesh_message_pkey", PostgresJobs.Rescue, "text, timestamptz, bigint[], bigint");
         await AssertAsync("mesh_message_name mesh_message_pkey", PostgresJobs.Yield, "text, text, text, bigint, uuid, timestamptz");
-        await AssertAsync("mesh_message_aside mesh_message_new mesh_message_ready mesh_state_pkey", PostgresJobs.FindOwnerKeys, "text, text[]");
+        await AssertAsync("mesh_message_ready", PostgresMailboxes.FindMailWithoutJobs, "text, text");
+        await AssertAsync("mesh_message_due mesh_state_due", PostgresMailboxes.FindDueWithoutJobs, "text, timestamptz, text, timestamptz");
         await AssertAsync("mesh_message_new", PostgresAdmissions.FindNew, "text, text");
         await AssertAsync(
             "mesh_message_aside mesh_message_name mesh_message_new mesh_message_pkey mesh_message_ready",

@@ -7,7 +7,8 @@ using Mesh.Storage;
 namespace Mesh.Background;
 
 /// <summary>The <see cref="JobWorkers"/> of a node's stateless services: searches for their jobs, and renews their leases. Thread-safe.</summary>
-internal sealed class NodeWorkers(JobSupport support, Func<MeshView> getView) : IDrainParticipant, IBackgroundWork, IDisposable
+internal sealed class NodeWorkers(JobSupport support, MessageReceivers receivers, Func<MeshView> getView)
+    : IDrainParticipant, IBackgroundWork, IDisposable
 {
     /// <summary>A search that passes many deleted rows is followed by a pause of this many times its duration.</summary>
     private const int PauseFactor = 4;
@@ -34,6 +35,7 @@ internal sealed class NodeWorkers(JobSupport support, Func<MeshView> getView) : 
         var workers = new JobWorkers(host, service, support, getView, _closing.Token);
         _services = [.. _services, workers];
         host.Background.Workers = workers;
+        receivers.Local.Add(host);
     }
 
     /// <summary>Renews the leases, and searches for free jobs. Called in each round of the sweep.</summary>

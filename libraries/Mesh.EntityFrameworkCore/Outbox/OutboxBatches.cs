@@ -55,16 +55,18 @@ internal sealed class OutboxBatches(IServiceProvider services, OutboxInterceptor
     }
 
     /// <summary>Refuses options in which another library has replaced the preparer. EF Core calls this when it builds its services.</summary>
-    /// <param name="services">The services, with all later replacements.</param>
+    /// <param name="services">The services, to which later extensions add their own.</param>
     internal sealed class Check(IServiceCollection services) : ISingletonOptions
     {
         public void Initialize(IDbContextOptions options)
         {
-            var preparer = services.Last(service => service.ServiceType == typeof(ICommandBatchPreparer));
-            if (preparer.ImplementationType != typeof(OutboxBatches))
+            var replaced = options.FindExtension<CoreOptionsExtension>()?.ReplacedServices?
+                .FirstOrDefault(replacement => replacement.Key.Item1 == typeof(ICommandBatchPreparer)).Value;
+            var preparer = replaced ?? services.Last(service => service.ServiceType == typeof(ICommandBatchPreparer)).ImplementationType;
+            if (preparer != typeof(OutboxBatches))
             {
                 throw new InvalidOperationException(
-                    $"Cannot use the outbox, because {preparer.ImplementationType?.Name ?? "another library"} has replaced EF Core's "
+                    $"Cannot use the outbox, because {preparer?.Name ?? "another library"} has replaced EF Core's "
                     + "ICommandBatchPreparer, through which Mesh stores messages. Remove that replacement, or use it in a context without "
                     + "UseMeshOutbox.");
             }

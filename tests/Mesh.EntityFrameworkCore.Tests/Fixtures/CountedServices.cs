@@ -24,6 +24,12 @@ public interface IRecruiter
     ValueTask Hire(string text);
 }
 
+[MeshService("courier")]
+public interface ICourier
+{
+    ValueTask Deliver(string text);
+}
+
 [MeshService("errand")]
 public interface IErrand : IWorkflow<Errand>;
 
@@ -72,6 +78,15 @@ public sealed class RecruiterService(IState<Notes> state, IMeshDb<OfficeDb> db, 
     {
         state.Value = new() { Count = state.Value.Count + 1 };
         db.Context.Employees.Add(new(0));
+        effects.All.Enqueue(text);
+        return default;
+    }
+}
+
+public sealed class CourierService(Effects effects) : ICourier
+{
+    public ValueTask Deliver(string text)
+    {
         effects.All.Enqueue(text);
         return default;
     }

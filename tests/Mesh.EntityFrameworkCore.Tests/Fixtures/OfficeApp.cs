@@ -42,6 +42,7 @@ internal static class OfficeApp
     private static void AddCountedServices(MeshBuilder mesh) => mesh
         .UseDbContext<OfficeDb>()
         .AddService<IClerk, ClerkService>()
+        .AddService<ICourier, CourierService>()
         .AddService<IRecruiter, RecruiterService>()
         .AddWorkflow<IErrand, ErrandJob>()
         .AddLimit("errands", limit => limit.Concurrency = 2);
@@ -49,9 +50,13 @@ internal static class OfficeApp
 
 public sealed record Employee(int Id);
 
+public sealed record Badge(int Id, string Text);
+
 public sealed class OfficeDb(DbContextOptions<OfficeDb> options) : DbContext(options)
 {
     public DbSet<Employee> Employees => Set<Employee>();
+
+    public DbSet<Badge> Badges => Set<Badge>();
 }
 
 /// <summary>Runs <see cref="OfficeApp"/>.</summary>

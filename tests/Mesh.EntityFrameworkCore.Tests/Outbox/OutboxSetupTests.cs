@@ -98,7 +98,7 @@ public sealed class OutboxSetupTests(SharedPostgres postgres) : IClassFixture<Sh
             grant usage on schema shop to shop_app; grant all on all tables in schema shop to shop_app
             """);
 
-        foreach (var grant in new[] { """grant usage on schema "My Mesh" to""", """grant insert on "My Mesh".mesh_outbox to""" })
+        foreach (var grant in new[] { """grant usage on schema "My Mesh" to""", """grant insert, select (seq) on "My Mesh".mesh_outbox to""" })
         {
             var error = await Assert.ThrowsAsync<DbUpdateException>(() => SaveAndExpectAsync(app, app.CreateContext()));
             Assert.Contains(grant, error.Message, StringComparison.Ordinal);

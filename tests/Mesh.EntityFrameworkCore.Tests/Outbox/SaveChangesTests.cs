@@ -147,6 +147,7 @@ public sealed class SaveChangesTests(SharedPostgres postgres) : IClassFixture<Sh
         var loss = new LostConnection();
         await using var app = await StartAsync(npgsql => npgsql.EnableRetryOnFailure(), loss);
         var db = app.CreateContext();
+        db.Database.AutoTransactionBehavior = AutoTransactionBehavior.Always;
         loss.BeforeCommit = async connection =>
             await app.QueryAsync($"select pg_terminate_backend({((NpgsqlConnection)connection).ProcessID})::int");
 
@@ -165,6 +166,7 @@ public sealed class SaveChangesTests(SharedPostgres postgres) : IClassFixture<Sh
         var loss = new LostConnection();
         await using var app = await StartAsync(npgsql => npgsql.EnableRetryOnFailure(), loss);
         var db = app.CreateContext();
+        db.Database.AutoTransactionBehavior = AutoTransactionBehavior.Always;
         loss.AfterCommit = async () =>
         {
             await app.ExpectAsync("a", "1", sweeps: true);

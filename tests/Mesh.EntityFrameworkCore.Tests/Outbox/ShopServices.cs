@@ -59,6 +59,9 @@ public interface IRelay
     ValueTask Save(string key);
 
     ValueTask Send(string key);
+
+    /// <summary>Calls the journal, without a message.</summary>
+    ValueTask Note(string key);
 }
 
 [MeshService("jornal")]
@@ -108,6 +111,8 @@ internal sealed class JournalService(
 internal sealed class RelayService(ShopDb db, IMesh mesh) : IRelay
 {
     public ValueTask Send(string key) => mesh.SendAsync(messages => messages.To<IJournal>(key).Send(journal => journal.Add("sent")));
+
+    public ValueTask Note(string key) => mesh.Get<IJournal>(key).Add("relayed");
 
     public async ValueTask Save(string key)
     {

@@ -2,6 +2,7 @@ using Mesh.EntityFrameworkCore.Tests.Fixtures;
 using Mesh.EntityFrameworkCore.Tests.Support;
 using Mesh.Storage;
 using Mesh.Storage.Postgres;
+using Microsoft.EntityFrameworkCore;
 
 namespace Mesh.EntityFrameworkCore.Tests.RoundTrips;
 
@@ -18,6 +19,7 @@ public sealed class RoundTripCountTests(SharedPostgres postgres) : IClassFixture
     [
         "mesh_node", PostgresStatements.Check, PostgresMailboxes.FindServicesWithMail, PostgresMailboxes.FindServicesWithDueWork,
         PostgresMailboxes.FindMail, PostgresMailboxes.FindDue, PostgresMailboxes.FindMailWithoutJobs, PostgresMailboxes.FindDueWithoutJobs,
+        PostgresJobs.FindFree,
     ];
 
     [PostgresFact]
@@ -28,21 +30,28 @@ public sealed class RoundTripCountTests(SharedPostgres postgres) : IClassFixture
         await using var app = new OfficeFactory(
             development: null, web => web.UseSetting(OfficeApp.Setting, database).UseSetting(OfficeApp.CountsSetting, "true"));
         await app.UseDbAsync(db => db.Database.EnsureCreatedAsync());
+        await SaveAsync(db => db.Add(new Badge(1, "")));
         var anna = app.Mesh.Get<IClerk>("anna");
         (string Name, int Expected, Func<string, ValueTask> Run)[] operations =
         [
             ("A change", 1, anna.Note),
             ("A read", 1, ReadAsync),
             ("A call with IMeshDb", 2, app.Mesh.Get<IRecruiter>("rita").Hire),
-            ("A row and a message", 4, id => SaveAsync("ben", id)),
-            ("A row and a message to a new key", 4, id => SaveAsync(id, id)),
+            ("A row and a message", 2, id => SaveAsync(Insert, Send("ben", id))),
+            ("A row and a message to a new key", 3, id => SaveAsync(Insert, Send(id, id))),
+            ("A row and a job", 2, id => SaveAsync(Insert, db => db.Messages().Enqueue<ICourier>(courier => courier.Deliver(id)))),
+            ("A row and a job with a chosen ID", 6, id => SaveAsync(Insert, db => db.Messages().Job<ICourier>(id).Enqueue(job => job.Deliver(id)))),
+            ("A message alone", 2, id => SaveAsync(Send("ben", id))),
+            ("A row and two messages", 3, id => SaveAsync(Insert, Send("ben", "first"), Send("ben", id))),
+            ("Two rows and a message", 4, id => SaveAsync(Insert, Insert, Send("ben", id))),
+            ("An update and a message", 4, id => SaveAsync(db => db.Entry(new Badge(1, id)).State = EntityState.Modified, Send("ben", id))),
             ("A message between keys", 2, id => anna.Tell("ben", id, 1)),
             ("A message to a new key", 3, id => anna.Tell(id, id, 1)),
             ("Two batches of messages to a new key", 4, id => anna.Tell(id, id, MailboxBatch.FirstLimit + 1)),
             ("A stored event", 3, id => anna.Announce("ben", id)),
             ("A stored event with new keys", 6, id => app.Mesh.Get<IClerk>($"publisher{id}").Announce(id, id)),
-            ("A job", 3, async id => await app.Mesh.Get<IErrand>(id).StartAsync(new(id, Limit: null))),
-            ("A job under a limit", 6, async id => await app.Mesh.Get<IErrand>(id).StartAsync(new(id, "errands"))),
+            ("A workflow", 3, async id => await app.Mesh.Get<IErrand>(id).StartAsync(new(id, Limit: null))),
+            ("A workflow under a limit", 6, async id => await app.Mesh.Get<IErrand>(id).StartAsync(new(id, "errands"))),
         ];
 
         var errors = new List<string>();
@@ -79,12 +88,15 @@ public sealed class RoundTripCountTests(SharedPostgres postgres) : IClassFixture
             app.Effects.All.Enqueue(id);
         }
 
-        ValueTask SaveAsync(string receiver, string id) => new(app.UseDbAsync(db =>
+        ValueTask SaveAsync(params Action<OfficeDb>[] changes) => new(app.UseDbAsync(db =>
         {
-            db.Employees.Add(new(0));
-            db.Messages().To<IClerk>(receiver).Send(clerk => clerk.Note(id));
+            Array.ForEach(changes, change => change(db));
             return db.SaveChangesAsync();
         }));
+
+        static void Insert(OfficeDb db) => db.Employees.Add(new(0));
+
+        static Action<OfficeDb> Send(string receiver, string id) => db => db.Messages().To<IClerk>(receiver).Send(clerk => clerk.Note(id));
     }
 
     private static bool IsPeriodic(string sql) => PeriodicStatements.Any(periodic => sql.Contains(periodic, StringComparison.Ordinal));

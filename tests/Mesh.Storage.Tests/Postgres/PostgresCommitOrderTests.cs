@@ -35,7 +35,7 @@ public sealed class PostgresCommitOrderTests(PostgresServer server) : StoreTest(
         var insert = session.RunAsync(
             "insert into probe values (1) returning repeat('x', 100000)", _ => { }, rows => rows.ReadAsync(), seconds: 1);
 
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => insert);
+        Assert.IsType<TimeoutException>((await Assert.ThrowsAsync<NpgsqlException>(() => insert)).InnerException);
     }
 
     [StoreFact]

@@ -41,6 +41,7 @@ internal static class BenchmarksCommandLine
         DatabaseVerb.BusyMailbox.Command,
         DatabaseVerb.Outbox.Command,
         DatabaseVerb.OutboxRows.Command,
+        DatabaseVerb.OutboxReplicas.Command,
         DatabaseVerb.Tables.Command,
         SoakVerb.Command,
         CollectionsVerb.Command,

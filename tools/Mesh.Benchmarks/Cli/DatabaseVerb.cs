@@ -57,7 +57,7 @@ internal sealed class DatabaseVerb
     internal static DatabaseVerb Outbox { get; } = new(
         "outbox",
         "A row and a message in one transaction, until the handler has run, beside Wolverine.",
-        new("A row and a message", [MeshContender.Outbox, WolverineContender.Outbox], "1,8,64", Nodes: 1, KeyCount: 1_000)
+        new("A row and a message", [MeshContender.Outbox, MeshContender.OutboxJobs, WolverineContender.Outbox], "1,8,64", Nodes: 1, KeyCount: 1_000)
         {
             Note = "- request: saves a row and a message with a pooled DbContext; ends when the handler has run",
         });
@@ -66,9 +66,28 @@ internal sealed class DatabaseVerb
     internal static DatabaseVerb OutboxRows { get; } = new(
         "outbox-rows",
         "A row and a message in one transaction, until the handler has stored a row, beside Wolverine.",
-        new("A handler that stores a row", [MeshContender.OutboxRows, WolverineContender.Rows], "1,8,64", Nodes: 1, KeyCount: 1_000)
+        new(
+            "A handler that stores a row", [MeshContender.OutboxRows, MeshContender.OutboxState, WolverineContender.Rows], "1,8,64", Nodes: 1,
+            KeyCount: 1_000)
         {
-            Note = "- request: saves a row and a message with a pooled DbContext; ends when the handler's row is committed",
+            Note = "- request: saves a row and a message with a pooled DbContext; ends when the handler's row is committed, or its state is set",
+        });
+
+    /// <summary><c>outbox-replicas</c>: both comparisons on three nodes, with default settings.</summary>
+    internal static DatabaseVerb OutboxReplicas { get; } = new(
+        "outbox-replicas",
+        "A row and a message or a job on three nodes, beside Wolverine, with default settings on both sides.",
+        new(
+            "A row and a message on three nodes",
+            [
+                MeshContender.DefaultOutbox, MeshContender.DefaultOutboxJobs, WolverineContender.DefaultOutbox, MeshContender.DefaultOutboxState,
+                WolverineContender.DefaultRows,
+            ],
+            "1,64",
+            Plan.Nodes,
+            KeyCount: 1_000)
+        {
+            Note = "- request: the first node saves a row and a message with a pooled DbContext; ends when the handler has run on any node",
         });
 
     /// <summary><c>tables</c>: a method writes a row of the application in its key's commit.</summary>

@@ -284,30 +284,31 @@ internal sealed class MeshContender : IContender
     };
 
     /// <summary>A row and a message in one transaction of the application.</summary>
-    internal static MeshContender Outbox { get; } = new(
-        "mesh-outbox",
-        "replica mode; UseMeshOutbox; each message goes to a random key",
-        mesh => mesh.AddService<IOrderReceiver, OrderReceiverService>(),
-        (host, place) => new MeshMessageNode(host, place, SaveAsync),
-        hasCallerOutside: false)
-    {
-        IsStored = true,
-        IsReplica = true,
-        ConfigureDb = options => options.UseMeshOutbox(),
-    };
+    internal static MeshContender Outbox { get; } = CreateOutbox<OrderReceiverService>("mesh-outbox", "each message goes to a random key", SaveAsync);
 
-    /// <summary>The same, with a handler that stores a row.</summary>
-    internal static MeshContender OutboxRows { get; } = new(
-        "mesh-outbox-rows",
-        "replica mode; UseMeshOutbox; each message goes to a random key, whose handler inserts a row through IMeshDb",
-        mesh => mesh.UseDbContext<OrdersDb>().AddService<IOrderReceiver, StoringReceiverService>(),
-        (host, place) => new MeshMessageNode(host, place, SaveAsync),
-        hasCallerOutside: false)
-    {
-        IsStored = true,
-        IsReplica = true,
-        ConfigureDb = options => options.UseMeshOutbox(),
-    };
+    /// <summary>The same with a job.</summary>
+    internal static MeshContender OutboxJobs { get; } =
+        CreateOutbox<OrderJobService>("mesh-outbox-jobs", "each save enqueues a job of a stateless service", SaveJobAsync);
+
+    /// <summary>A message whose handler changes its key's state.</summary>
+    internal static MeshContender OutboxState { get; } =
+        CreateOutbox<CountingReceiverService>("mesh-outbox-state", "each message goes to a random key, and changes its state", SaveAsync);
+
+    /// <summary>A message whose handler stores a row.</summary>
+    internal static MeshContender OutboxRows { get; } = CreateOutbox<StoringReceiverService>(
+        "mesh-outbox-rows", "each message goes to a random key, whose handler inserts a row through IMeshDb", SaveAsync);
+
+    /// <summary><see cref="Outbox"/> with Npgsql's default settings.</summary>
+    internal static MeshContender DefaultOutbox { get; } =
+        CreateOutbox<OrderReceiverService>("mesh-outbox-default", "each message goes to a random key", SaveAsync, hasDefaultPool: true);
+
+    /// <summary><see cref="OutboxJobs"/> with Npgsql's default settings.</summary>
+    internal static MeshContender DefaultOutboxJobs { get; } = CreateOutbox<OrderJobService>(
+        "mesh-outbox-jobs-default", "each save enqueues a job of a stateless service", SaveJobAsync, hasDefaultPool: true);
+
+    /// <summary><see cref="OutboxState"/> with Npgsql's default settings.</summary>
+    internal static MeshContender DefaultOutboxState { get; } = CreateOutbox<CountingReceiverService>(
+        "mesh-outbox-state-default", "each message goes to a random key, and changes its state", SaveAsync, hasDefaultPool: true);
 
     /// <summary><see cref="Replica"/> with a row of the application in each commit.</summary>
     internal static MeshContender Tables { get; } = new(
@@ -542,12 +543,33 @@ internal sealed class MeshContender : IContender
         return new(host, place, (_, key, _) => new(route.Ask<Order>(new AddOrder(key, Order.Sample), place.Timeout)));
     }
 
-    private static async ValueTask SaveAsync(IServiceProvider services, string key, OrderPlaced message)
+    private static MeshContender CreateOutbox<TReceiver>(
+        string name, string what, Func<IServiceProvider, string, OrderPlaced, ValueTask> save, bool hasDefaultPool = false)
+        where TReceiver : class, IOrderReceiver => new(
+        name,
+        $"replica mode; UseMeshOutbox; {what}{(hasDefaultPool ? "; no prepared statements" : "")}",
+        mesh => (typeof(TReceiver) == typeof(StoringReceiverService) ? mesh.UseDbContext<OrdersDb>() : mesh).AddService<IOrderReceiver, TReceiver>(),
+        (host, place) => new MeshMessageNode(host, place, save),
+        hasCallerOutside: false)
+        {
+            IsStored = true,
+            IsReplica = true,
+            ConfigureDb = options => options.UseMeshOutbox(),
+            HasDefaultPool = hasDefaultPool,
+        };
+
+    private static ValueTask SaveAsync(IServiceProvider services, string key, OrderPlaced message) =>
+        SaveAsync(services, message, messages => messages.To<IOrderReceiver>(key).Send(receiver => receiver.ReceiveAsync(message)));
+
+    private static ValueTask SaveJobAsync(IServiceProvider services, string key, OrderPlaced message) =>
+        SaveAsync(services, message, messages => messages.Enqueue<IOrderReceiver>(receiver => receiver.ReceiveAsync(message)));
+
+    private static async ValueTask SaveAsync(IServiceProvider services, OrderPlaced message, Action<IOutgoingMessages> send)
     {
         await using var scope = services.CreateAsyncScope();
         var db = scope.ServiceProvider.GetRequiredService<OrdersDb>();
         db.AddOrder(message.Order);
-        db.Messages().To<IOrderReceiver>(key).Send(receiver => receiver.ReceiveAsync(message));
+        send(db.Messages());
         await db.SaveChangesAsync();
     }
 

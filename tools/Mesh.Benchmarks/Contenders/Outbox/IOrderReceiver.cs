@@ -21,6 +21,29 @@ internal sealed class OrderReceiverService(IState<Order> state) : IOrderReceiver
     }
 }
 
+/// <summary>Has no state, so workers run its jobs.</summary>
+internal sealed class OrderJobService : IOrderReceiver
+{
+    /// <inheritdoc/>
+    public ValueTask ReceiveAsync(OrderPlaced message)
+    {
+        PendingMessages.OnHandled(message);
+        return default;
+    }
+}
+
+/// <summary>Adds the order to its state. The request ends when the handler has run, and the commit follows.</summary>
+internal sealed class CountingReceiverService(IState<Order> state) : IOrderReceiver
+{
+    /// <inheritdoc/>
+    public ValueTask ReceiveAsync(OrderPlaced message)
+    {
+        state.Value = message.Order with { Count = state.Value.Count + message.Order.Count };
+        PendingMessages.OnHandled(message);
+        return default;
+    }
+}
+
 /// <summary>Inserts a row in the commit that consumes the message.</summary>
 internal sealed class StoringReceiverService(IMeshDb<OrdersDb> db, CommitReport report) : IOrderReceiver
 {

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Mesh.Benchmarks.Contenders.Outbox;
 
-/// <summary>Sends a message through Mesh, and waits for the handler. The cluster must have one node.</summary>
+/// <summary>Sends a message through Mesh, and waits for the handler.</summary>
 /// <param name="host">The node.</param>
 /// <param name="place">Its place in the cluster.</param>
 /// <param name="send">Stores the message for a key of the workload.</param>

@@ -14,10 +14,11 @@ using Wolverine.Runtime.Handlers;
 
 namespace Mesh.Benchmarks.Contenders.Outbox;
 
-/// <summary>Wolverine's EF Core outbox with a durable local queue, in one process.</summary>
+/// <summary>Wolverine's EF Core outbox with a durable local queue.</summary>
 /// <param name="name">The contender's name.</param>
 /// <param name="mode">How the handler stores a row; null for an empty handler.</param>
-internal sealed class WolverineContender(string name, TransactionMiddlewareMode? mode) : IContender
+/// <param name="hasDefaults">Whether the queue, the durability mode and the connections have their default settings.</param>
+internal sealed class WolverineContender(string name, TransactionMiddlewareMode? mode, bool hasDefaults = false) : IContender
 {
     internal const string Schema = "wolverine";
 
@@ -29,14 +30,18 @@ internal sealed class WolverineContender(string name, TransactionMiddlewareMode?
     /// <summary>The handler's row is committed by itself, so a crash can store it twice.</summary>
     internal static WolverineContender LightweightRows { get; } = new("wolverine-rows-lightweight", TransactionMiddlewareMode.Lightweight);
 
+    internal static WolverineContender DefaultOutbox { get; } = new("wolverine-default", mode: null, hasDefaults: true);
+
+    internal static WolverineContender DefaultRows { get; } = new("wolverine-rows-default", TransactionMiddlewareMode.Eager, hasDefaults: true);
+
     /// <inheritdoc/>
     public string Name => name;
 
     /// <inheritdoc/>
     public string Description =>
         $"Wolverine {Versions.Of<WolverineOptions>()}, IDbContextOutbox with envelopes mapped in the DbContext, a durable local queue with "
-        + $"{OrdersDb.MaxConnections} parallel messages, Solo mode, a precompiled handler, no telemetry, pooled contexts, "
-        + "prepared statements"
+        + (hasDefaults ? "default settings, Balanced mode" : $"{OrdersDb.MaxConnections} parallel messages, Solo mode, prepared statements")
+        + ", a precompiled handler, no telemetry, pooled contexts"
         + (mode is null ? "" : $"; the handler inserts a row in the transaction mode {mode}");
 
     /// <inheritdoc/>
@@ -47,7 +52,8 @@ internal sealed class WolverineContender(string name, TransactionMiddlewareMode?
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Logging.SetMinimumLevel(LogLevel.None);
-        var (handler, connectionString) = (new OrderPlacedHandler(mode), OrdersDb.GetConnectionString(place));
+        var handler = new OrderPlacedHandler(mode);
+        var connectionString = hasDefaults ? ClusterDatabase.ConnectionTo(place) : OrdersDb.GetConnectionString(place);
         builder.Services.AddWolverine(ExtensionDiscovery.ManualOnly, options => Configure(options, connectionString, handler));
         var host = builder.Build();
         handler.Services = host.Services;
@@ -55,12 +61,12 @@ internal sealed class WolverineContender(string name, TransactionMiddlewareMode?
         return new WolverineNode(host, place);
     }
 
-    private static void Configure(WolverineOptions options, string connectionString, OrderPlacedHandler handler)
+    private void Configure(WolverineOptions options, string connectionString, OrderPlacedHandler handler)
     {
-        options.Durability.Mode = DurabilityMode.Solo;
+        options.Durability.Mode = hasDefaults ? DurabilityMode.Balanced : DurabilityMode.Solo;
 
         // Like Mesh's store, Wolverine's store has its own connections, which are not reset.
-        options.PersistMessagesWithPostgresql($"{connectionString};No Reset On Close=true", Schema);
+        options.PersistMessagesWithPostgresql(hasDefaults ? connectionString : $"{connectionString};No Reset On Close=true", Schema);
 
         // Wolverine's registration keeps the pool, and lets EF Core insert the row and the envelope in one batch.
         options.Services.AddDbContextPool<OrdersDb>(db => db.UseNpgsql(connectionString));
@@ -71,9 +77,11 @@ internal sealed class WolverineContender(string name, TransactionMiddlewareMode?
         options.Discovery.DisableConventionalDiscovery();
         options.AddMessageHandler(handler);
 
-        // With the default of five parallel messages, the queue would wait for the database most of the time.
-        options.PublishMessage<OrderPlaced>().ToLocalQueue("orders")
-            .UseDurableInbox().MaximumParallelMessages(OrdersDb.MaxConnections).TelemetryEnabled(false);
+        var queue = options.PublishMessage<OrderPlaced>().ToLocalQueue("orders").UseDurableInbox().TelemetryEnabled(false);
+        if (!hasDefaults)
+        {
+            queue.MaximumParallelMessages(OrdersDb.MaxConnections); // five parallel messages would wait for the database most of the time
+        }
     }
 
     /// <summary>Has the steps that Wolverine generates for its transactional middleware.</summary>

@@ -165,7 +165,7 @@ internal static class PostgresSchema
         --      {PostgresCollectionSchema.Tables} to ROLE;
         -- grant execute on function mesh_register_index to ROLE;
         -- A role that sends messages from its own transactions needs usage on the schema, and this privilege:
-        -- grant insert on mesh_outbox to ROLE;
+        -- grant insert, select (seq) on mesh_outbox to ROLE;
         --
         -- To upgrade large tables of version 1, first run the following statement separately, outside a transaction.
         -- Otherwise this script blocks all writes while it builds the index.

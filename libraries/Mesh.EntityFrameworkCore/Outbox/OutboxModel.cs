@@ -28,7 +28,8 @@ internal sealed class OutboxModel : IConventionSetPlugin, IModelFinalizingConven
     /// <summary>No database has this schema, so a save fails if EF Core writes the entity itself.</summary>
     private const string PlaceholderSchema = "$mesh";
 
-    public static Dictionary<string, object> CreateRow(OutgoingMessage message) => new() { [IdProperty] = message.Id!.Value, [MessageMember] = message };
+    public static Dictionary<string, object> CreateRow(OutgoingMessage message) =>
+        new() { [IdProperty] = message.Id!.Value, [MessageMember] = message };
 
     public static OutgoingMessage GetMessage(IUpdateEntry entry) =>
         (OutgoingMessage)((Dictionary<string, object>)entry.ToEntityEntry().Entity)[MessageMember];

@@ -43,7 +43,10 @@ internal sealed class MemoryWorkTables(MemoryDatabase database) : IWorkTables
         database.ReadAsync<IReadOnlyList<MessagePlace>>(
             tables =>
             [
-                .. tables.Messages.Leased(service).Where(item => item.Message.Seq > after && IsLeasedAttempt(item.Message)).Take(limit).Select(ToPlace),
+                .. tables.Messages.Leased(service)
+                    .Where(item => item.Message.Seq > after && IsLeasedAttempt(item.Message))
+                    .Take(limit)
+                    .Select(ToPlace),
             ]);
 
     public Task<IReadOnlyList<MessagePlace>> FindSetAsideAsync(DurableKey key) => database.ReadAsync<IReadOnlyList<MessagePlace>>(

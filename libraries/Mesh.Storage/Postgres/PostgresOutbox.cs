@@ -34,7 +34,8 @@ internal static class PostgresOutbox
     /// <param name="messages">The messages, with their IDs, in their order.</param>
     /// <param name="offer">Marks the only message of a command that commits by itself; null to mark none.</param>
     public static void Append(DbCommand command, OutboxAddress outbox, IReadOnlyList<OutgoingMessage> messages, RunOffer? offer) =>
-        command.CommandText += (offer?.Claim is null ? "" : UseIndexes) + CreateInsert(new(command.Parameters, hasNames: true), outbox, messages, offer);
+        command.CommandText += (offer?.Claim is null ? "" : UseIndexes)
+            + CreateInsert(new(command.Parameters, hasNames: true), outbox, messages, offer);
 
     /// <summary>Returns a message with a remedy if the view has caused an error; otherwise null.</summary>
     public static string? Explain(PostgresException error, OutboxAddress outbox)

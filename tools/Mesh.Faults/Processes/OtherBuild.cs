@@ -14,10 +14,13 @@ internal static class OtherBuild
     private const string Options =
         "--configuration Release --use-current-runtime --self-contained false --verbosity quiet --disable-build-servers "
         + "-p:PublishReadyToRun=true -p:RunAnalyzers=false -p:GenerateDocumentationFile=false -p:NuGetAudit=false "
-        + "-p:RestoreLockedMode=false -p:ContinuousIntegrationBuild=false";
+        + "-p:RestoreLockedMode=false -p:ContinuousIntegrationBuild=false -p:TreatWarningsAsErrors=false";
 
+    /// <summary>An earlier release targets an earlier .NET. It is built with this checkout's SDK, and runs on that SDK's runtime.</summary>
     private const string ExtractCommit = """
         git -C "$2" archive "$3" | tar -x
+        cp "$2/global.json" .
+        export RollForward=Major
         """;
 
     private const string CopyCheckout = """

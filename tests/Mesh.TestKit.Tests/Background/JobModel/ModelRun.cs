@@ -230,6 +230,7 @@ internal sealed class ModelRun(ModelCluster cluster, int seed)
         // A suspect could otherwise begin in a key that the restarted node must take over, and the start would wait for that job.
         await Mesh.PauseAsync(PauseTarget.Service("model"));
         await (isKill ? Mesh.KillNode(node.Name) : Mesh.StopNode(node.Name));
+        CheckStarts(); // an abandoned attempt frees its worker, so a job can have begun on that node without a step waiting for it
         _running.FindAll(attempt => attempt.Replica == replica).ForEach(OnNotSucceeded);
         await cluster.RestartAsync(node.Name, isOld);
         await Mesh.ResumeAsync(PauseTarget.Service("model"));

@@ -52,7 +52,7 @@ internal sealed class AppendedMessages(DbContext context, List<OutgoingMessage> 
 
     /// <summary>Reads the number of the marked row.</summary>
     /// <remarks>Reads to the end, because the commit can fail after the last row, and closing the reader would hide a cancellation.</remarks>
-    public async ValueTask ReadAsync(DbCommand command, DbDataReader reader, bool isAsync)
+    public async Task ReadAsync(DbCommand command, DbDataReader reader, bool isAsync)
     {
         if (command != _command || reader.IsClosed)
         {

@@ -78,14 +78,14 @@ internal sealed class OutboxInterceptor : DbCommandInterceptor, ISaveChangesInte
 
     public override InterceptionResult DataReaderClosing(DbCommand command, DataReaderClosingEventData eventData, InterceptionResult result)
     {
-        _attempt?.ReadAsync(command, eventData.DataReader, isAsync: false).AsTask().GetAwaiter().GetResult();
+        _attempt?.ReadAsync(command, eventData.DataReader, isAsync: false).GetAwaiter().GetResult();
         return result;
     }
 
     public override async ValueTask<InterceptionResult> DataReaderClosingAsync(
         DbCommand command, DataReaderClosingEventData eventData, InterceptionResult result)
     {
-        await (_attempt?.ReadAsync(command, eventData.DataReader, isAsync: true) ?? default).ConfigureAwait(false);
+        await (_attempt?.ReadAsync(command, eventData.DataReader, isAsync: true) ?? Task.CompletedTask).ConfigureAwait(false);
         return result;
     }
 

@@ -181,7 +181,7 @@ internal static class BacklogScenarios
     {
         var jobs = messages / 3;
         await stage.StartJobsAsync(jobs);
-        await stage.WaitForCountAsync("jobs without an instance", BacklogStage.WaitingMessages);
+        await stage.WaitForCountAsync("jobs without an instance", BacklogStage.AllMessages);
         await stage.SendMessagesAsync(messages, maxKeys: maxKeys);
         var before = await CountBacklogAsync(stage);
         context.Promise("messages and jobs wait before the fault", before is { Messages: > 0, Jobs: > 0 }, $"{before}");
@@ -196,7 +196,7 @@ internal static class BacklogScenarios
     }
 
     private static async Task<BacklogSize> CountBacklogAsync(BacklogStage stage) => new(
-        await stage.Database.AskAsync(BacklogStage.WaitingMessages),
+        await stage.Database.AskAsync(BacklogStage.AllMessages),
         await stage.Database.AskAsync(BacklogStage.CountInstances(BacklogServices.Job, "Running")));
 
     private static void CheckCrashes(ScenarioContext context, Supervisor supervisor) =>

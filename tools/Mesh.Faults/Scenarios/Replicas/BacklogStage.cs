@@ -13,6 +13,9 @@ internal sealed class BacklogStage(ScenarioContext context, ScenarioDatabase dat
     /// <summary>Counts the messages that are neither handled nor parked.</summary>
     internal const string WaitingMessages = "select count(*) from mesh_message where state <> 'failed'";
 
+    /// <summary>Also works on the table of an earlier release.</summary>
+    internal const string AllMessages = "select count(*) from mesh_message";
+
     internal const int DefaultKeys = 1_000;
 
     private const int BatchSize = 10_000;

@@ -207,12 +207,18 @@ public sealed class SingleCommandTests(SharedPostgres postgres, PgBouncer pooler
         await WaitForOfferAsync(new(new("relay", "job"), "note", []) { Kind = WorkKind.Job });
     }
 
-    /// <summary>A key answers its caller before it is idle again.</summary>
+    /// <summary>A key answers before it is idle, and needs a further call if the node's first check of the store has followed its load.</summary>
     private async Task WaitForOfferAsync(OutgoingMessage probe)
     {
         RunOffer? offer = null;
         await Eventually.Async(
-            () => (offer = _app.Services.GetRequiredService<SenderStore>().TryOfferRun(probe)) is not null,
+            async () =>
+            {
+                await _app.Cluster.Settle();
+                await _app.Cluster.Get<IJournal>("a").Show();
+                await _app.Cluster.Settle();
+                return (offer = _app.Services.GetRequiredService<SenderStore>().TryOfferRun(probe)) is not null;
+            },
             () => $"the node does not offer to run a message to {probe.To}",
             TimeSpan.FromMinutes(1));
         offer!.OnCommitted(null);

@@ -1,6 +1,7 @@
+using Mesh.TestKit.Tests.Background;
 using Xunit.Abstractions;
 
-namespace Mesh.TestKit.Tests.Background;
+namespace Mesh.TestKit.Tests.Sending;
 
 /// <summary>A named message sends itself again. Its first attempt waits for the test, and then follows a script.</summary>
 public sealed class MessageChainTests(ITestOutputHelper output) : JobClusterTest(output)

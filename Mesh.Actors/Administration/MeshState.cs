@@ -27,6 +27,9 @@ internal sealed class MeshState(
     RequestRouter router,
     LoadTable loads) : IMeshState
 {
+    private const int MaxExplainedSuspects = 5;
+    private const int MaxNamedServices = 5;
+
     private StrongBox<ClusterId>? _clusterId;
     private MeshView _view = MeshView.Empty;
     private Alarm[] _alarms = [];
@@ -136,5 +139,48 @@ internal sealed class MeshState(
 
     public ServiceDefinition DefinitionOf(string service) => definitionOf(service);
 
-    public RouteExplanation? Explain(string service, string? key) => router.Explain(service, key);
+    public RouteExplanation? Explain(string service, string? key) =>
+        router.Explain(service, key) is { } route ? route with { Obstacle = FindObstacle(route) } : null;
+
+    /// <summary>Returns a sentence for each reason why requests through this node get no answer, with the affected services.</summary>
+    /// <remarks>It explains one key of any node and one key of each suspect node, so it agrees with <see cref="Explain"/>.</remarks>
+    public ImmutableArray<string> ListObstacles()
+    {
+        var suspects = Peers.Where(peer => peer.Suspicion.IsSuspect).Select(peer => peer.Node).Take(MaxExplainedSuspects).ToHashSet();
+        return
+        [
+            .. View.Services.Values.OrderBy(service => service.Name, StringComparer.Ordinal)
+                .SelectMany(service => SelectPoints(service.Ring), (service, point) => router.Explain(service.Name, "", point.Position))
+                .OfType<RouteExplanation>()
+                .GroupBy(FindObstacle, route => route.Service)
+                .Where(alike => alike.Key is not null)
+                .Select(alike => $"{alike.Key} This affects {EventText.Names([.. alike.Distinct()], MaxNamedServices)}."),
+        ];
+
+        IEnumerable<RingPoint> SelectPoints(Ring ring) => ring.Points.Where(point => suspects.Contains(ring.Members[point.Member].Name))
+            .DistinctBy(point => point.Member)
+            .Take(ring.Members.Count(member => suspects.Contains(member.Name)))
+            .Concat(ring.Points.Take(1));
+    }
+
+    private string? FindObstacle(RouteExplanation route)
+    {
+        if (StoreFault is { } fault && (!fault.OthersDoBetter || route.Chosen == NodeName)
+            && View.Members.Any(member => member.StoresStateOf(route.Service)))
+        {
+            return $"Requests that need the database fail, because {NodeName} cannot write to it.";
+        }
+
+        return route.Affinity == "strict" && !plane.Leases.Own.Holds(node.Clock.Monotonic())
+            ? $"Requests are refused, because {NodeName} has no lease: it cannot reach a quorum (a majority of the voters)."
+            : route.Obstacle ?? FindFence(route);
+    }
+
+    /// <summary>A key in memory moves only when its removed owner can no longer have a lease. The empty key stands for any key.</summary>
+    private string? FindFence(RouteExplanation route) =>
+        services.Keyed.FirstOrDefault(host => host.Definition.Name == route.Service)?.Strict is { Leases: null, State: var handover }
+        && handover.Unfenced.FirstOrDefault(former => route.Key == "" || handover.RivalsAt(route.Position)?.Contains(former) != false)
+            is { } removed
+            ? $"Requests for the former keys of {removed.Name} wait and can time out, until the lease of that node has ended."
+            : null;
 }

@@ -234,10 +234,10 @@ internal sealed class RequestRouter : IReplySink, IRequestSender
     public ValueTask<RequestResult> RefuseAfterExit(string service, in RequestOptions options, string description) => Refused(
         Routes.Services.GetValueOrDefault(service), NotSent(RequestResults.NotInCluster with { Detail = description }, MayRepeat(options)));
 
-    /// <summary>Explains where a request would be sent now.</summary>
-    public RouteExplanation? Explain(string service, string? key) =>
+    /// <summary>Explains where a request would be sent now. A position replaces that of the key.</summary>
+    public RouteExplanation? Explain(string service, string? key, ulong? position = null) =>
         Routes.Services.TryGetValue(service, out var routes) && routes.Peers.Length > 0
-            ? RouteExplainer.Of(routes, key, key is null ? (ulong)Volatile.Read(ref _turn) + 1 : Ring.PositionOf(key))
+            ? RouteExplainer.Of(routes, key, position ?? (key is null ? (ulong)Volatile.Read(ref _turn) + 1 : Ring.PositionOf(key)))
             : null;
 
     /// <summary>Takes the reply to an attempt; dropped if nobody waits for it any more.</summary>

@@ -42,19 +42,20 @@ public sealed class BackgroundPageFailureTests
         await work.ParkAsync("down", "a");
         var browser = work.Host.CreateBrowser();
         await StatePageTests.Node.SignInAsync(browser, DashboardGateway.Operator);
-        using var form = new FormUrlEncodedContent(new Dictionary<string, string>
+        var token = ("__RequestVerificationToken", DashboardGateway.TokenIn((await HtmlPage.GetAsync(browser, "background")).Html));
+        var actions = work.Host.Services.GetRequiredService<Mesh.Administration.DashboardActions>();
+
+        foreach (var form in new[] { "action", "control" })
         {
-            ["__RequestVerificationToken"] = DashboardGateway.TokenIn((await HtmlPage.GetAsync(browser, "background")).Html),
-            ["do"] = "delete all",
-            ["confirmed"] = "yes",
-            ["verb"] = "pause",
-            ["for"] = "1h",
-        });
+            var result = await HtmlPage.PostAsync(
+                browser,
+                $"background/{form}?kind=service&name=send-mail",
+                [token, ("form-id", actions.CreateId("node1")), ("do", "delete all"), ("as-of", "2999-01-01"), ("verb", "pause"), ("for", "1h")]);
 
-        using var deletion = await browser.PostAsync("background/action?kind=service&name=send-mail", form);
-        using var pause = await browser.PostAsync("background/control?kind=service&name=send-mail", form);
+            Assert.Equal((HttpStatusCode.ServiceUnavailable, "not-audited"), (result.Status, result.ErrorCode));
+            Assert.Contains("Nothing was changed", result.Error, StringComparison.Ordinal);
+        }
 
-        Assert.Equal((HttpStatusCode.ServiceUnavailable, HttpStatusCode.ServiceUnavailable), (deletion.StatusCode, pause.StatusCode));
         Assert.Single(await work.ListKeysAsync("send-mail", BackgroundState.Failed));
         Assert.Empty(await work.Background.ListPausesAsync());
     }

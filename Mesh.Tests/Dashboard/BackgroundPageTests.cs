@@ -1,6 +1,5 @@
 using System.Net;
 using System.Text.Json;
-using System.Text.RegularExpressions;
 using Mesh.Tests.Support;
 using static Mesh.BackgroundState;
 
@@ -62,7 +61,7 @@ public sealed class BackgroundPageTests(BackgroundPageTests.Node node) : IClassF
     {
         var key = $"guarded-{url.Length}";
         await Work.ParkAsync("down", key);
-        (string, string)[] fields = [("do", "delete all"), ("confirmed", "yes"), ("verb", "pause"), ("for", "1h")];
+        (string, string)[] fields = [("do", "delete all"), ("as-of", "2999-01-01"), ("verb", "pause"), ("for", "1h")];
 
         Assert.Equal("forbidden", (await PostAsync(node.Reader, url, formToken: null, fields)).ErrorCode);
         Assert.Equal(HttpStatusCode.BadRequest, (await PostAsync(node.Operator, url, "expired", fields)).Status);
@@ -95,18 +94,20 @@ public sealed class BackgroundPageTests(BackgroundPageTests.Node node) : IClassF
     [Fact]
     public async Task Delete_OneSelectedOrAll_ChangesOnlyThoseAfterAConfirmation()
     {
-        const string Url = $"background/action?{Jobs}&state=failed&prefix=delete/";
         await Work.StartJobsAsync(Failed, "delete/a b%20", "delete/b", "delete/c", "delete/d", "kept");
-        var one = ("do", $"delete item {Uri.EscapeDataString("workflow:delete/a b%20")}");
+        var list = await GetAsync($"background/list?{Jobs}&state=failed&prefix=delete/");
+        var picks = list.Select("[name=pick][aria-label$='/b'], [name=pick][aria-label$='/d']").Select(box => ("pick", box.GetAttribute("value")!));
+        var one = await list.PressAsync(node.Operator, "Delete instance delete/a b%20");
+        var all = await list.PressAsync(node.Operator, "Delete all that match…");
 
-        AssertContains((await PostAsync(Url, one)).Text, "Delete 1 failed item of ship-order?", "cannot undo");
-        AssertContains((await PostAsync(Url, ("do", "delete all"))).Text, "Delete 4 failed items of ship-order?");
+        AssertContains(one.Text, "Delete 1 failed item of ship-order?", "instance delete/a b%20", "cannot undo");
+        AssertContains(all.Text, "Delete 4 failed items of ship-order?");
         Assert.Equal(4, (await Work.ListKeysAsync("ship-order", Failed, "delete/")).Length);
 
-        AssertContains((await ConfirmAsync(Url, one)).Text, "Deleted 1 failed item");
-        await ConfirmAsync(Url, ("do", "delete selected"), ("id", "workflow:delete/b"), ("id", "workflow:delete/d"));
+        AssertContains((await ConfirmAsync(one, "Delete")).Text, "Deleted 1 failed item");
+        await ConfirmAsync(await list.PressAsync(node.Operator, "Delete selected…", [.. picks]), "Delete");
         Assert.Equal(["delete/c"], await Work.ListKeysAsync("ship-order", Failed, "delete/"));
-        await ConfirmAsync(Url, ("do", "delete all"));
+        await ConfirmAsync(all, "Delete");
 
         Assert.Empty(await Work.ListKeysAsync("ship-order", Failed, "delete/"));
         Assert.Contains("kept", await Work.ListKeysAsync("ship-order", Failed));
@@ -121,8 +122,8 @@ public sealed class BackgroundPageTests(BackgroundPageTests.Node node) : IClassF
         Work.Repair("again/");
 
         AssertContains((await GetAsync($"background/list?{Jobs}&state=retrying&prefix=again/")).Text, "Next try", "1 failed", "print-label");
-        await ConfirmAsync($"background/action?{Mail}&prefix=again/", ("do", "retry all"));
-        await ConfirmAsync($"background/action?{Jobs}&state=retrying&prefix=again/", ("do", "run-now all"));
+        await ConfirmAsync(await GetAsync($"background/action?{Mail}&prefix=again/&do=retry+all"), "Retry");
+        await ConfirmAsync(await GetAsync($"background/action?{Jobs}&state=retrying&prefix=again/&do=run-now+all"), "Run now");
 
         await Work.WaitUntilDoneAsync("again/mail", "again/job");
     }
@@ -133,9 +134,9 @@ public sealed class BackgroundPageTests(BackgroundPageTests.Node node) : IClassF
         const string Command = "background retry send-mail --prefix slow/ --rate 1";
         await Work.ParkAsync("down", SampleWork.CreateKeys("slow/", 0, 200));
 
-        var progress = await PostAsync($"background/action?{Mail}&prefix=slow/", ("do", "retry all"), ("confirmed", "yes"), ("rate", "1"));
+        var progress = await (await GetAsync($"background/action?{Mail}&prefix=slow/&do=retry+all")).PressAsync(node.Operator, "Retry", ("rate", "1"));
         AssertContains(progress.Text, "In progress: retry");
-        await PostAsync("background/stop", ("run", Regex.Match(progress.Html, "name=\"run\" value=\"([\\w-]+)\"").Groups[1].Value));
+        await progress.PressAsync(node.Operator, "Stop the action");
 
         AssertContains((await WaitForResultAsync(progress)).Text, "The action was stopped.");
         Assert.Equal(["begun", "unfinished"], ListOutcomes(Command));
@@ -155,6 +156,105 @@ public sealed class BackgroundPageTests(BackgroundPageTests.Node node) : IClassF
         Assert.DoesNotContain(await Work.Background.ListPausesAsync(), known => known.Target.Name == "webhooks");
         Assert.Equal(["begun", "done"], ListOutcomes("background pause webhooks --reason maintenance"));
         Assert.Equal(["begun", "done"], ListOutcomes("background resume webhooks"));
+    }
+
+    [Fact]
+    public async Task Pause_ExtendedWithoutAReason_KeepsTheReasonAndTrimsThePartition()
+    {
+        await PostAsync($"background/control?{Limit}", ("verb", "pause"), ("for", "5m"), ("partition", "beta"), ("reason", "an outage"));
+        await PostAsync($"background/control?{Limit}", ("verb", "pause"), ("for", "4h"), ("partition", " beta "));
+
+        var pause = Assert.Single(await Work.Background.ListPausesAsync(), known => known.Target.Partition?.Trim() == "beta");
+        await Work.Background.ResumeAsync(pause.Target);
+        Assert.Equal(("beta", "an outage"), (pause.Target.Partition, pause.Reason));
+        Assert.True(pause.Until - pause.Since > TimeSpan.FromHours(3));
+    }
+
+    [Fact]
+    public async Task DeleteAll_AfterMoreWorkHasFailed_DeletesOnlyWhatWasConfirmed()
+    {
+        await Work.ParkAsync("down", "later/1");
+        var confirmation = await GetAsync($"background/action?{Mail}&prefix=later/&do=delete+all");
+        await Work.ParkAsync("down", "later/2");
+
+        AssertContains((await ConfirmAsync(confirmation, "Delete")).Text, "Deleted 1 failed item");
+        Assert.Equal(["later/2"], await Work.ListKeysAsync("send-mail", Failed, "later/"));
+    }
+
+    [Fact]
+    public async Task Delete_AfterTheKeyWasStartedAgain_LeavesTheNewRun()
+    {
+        await Work.StartJobsAsync(Failed, "rerun");
+        var list = await GetAsync($"background/list?{Jobs}&key=rerun");
+        var (first, second) = (await list.PressAsync(node.Operator, "Delete instance rerun"), await list.PressAsync(node.Operator, "Delete instance rerun"));
+        await ConfirmAsync(first, "Delete");
+        await Work.StartJobsAsync(Failed, "rerun");
+
+        Assert.Equal("changed", (await ConfirmAsync(second, "Delete")).ErrorCode);
+        Assert.Contains("rerun", await Work.ListKeysAsync("ship-order", Failed));
+    }
+
+    [Fact]
+    public async Task Retry_SentTwice_ActsOnceAndHasOneResultThatCanBeReloaded()
+    {
+        await Work.ParkAsync("down", "twice/1");
+        var confirmation = await GetAsync($"background/action?{Mail}&prefix=twice/&do=retry+all");
+
+        var results = await Task.WhenAll(confirmation.PressAsync(node.Operator, "Retry"), confirmation.PressAsync(node.Operator, "Retry"));
+
+        Assert.Equal(results[0].Url, results[1].Url);
+        AssertContains((await WaitForResultAsync(await GetAsync(results[0].Url!))).Text, "Retried 1 failed item");
+        Assert.Equal(["begun", "done"], ListOutcomes("background retry send-mail --prefix twice/"));
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("0123-1-node1")] // from before a restart
+    [InlineData("0123-1-node2")] // from a node that is gone
+    public async Task Form_ThatItsNodeCannotVouchFor_ChangesNothing(string id)
+    {
+        var settings = await GetAsync($"background/settings?{Mail}");
+
+        var result = await settings.PressAsync(node.Operator, "Pause", ("form-id", id), ("for", "1h"));
+
+        Assert.Equal((HttpStatusCode.Conflict, "form-expired"), (result.Status, result.ErrorCode));
+        Assert.DoesNotContain(await Work.Background.ListPausesAsync(), pause => pause.Target.Name == "send-mail");
+    }
+
+    [Fact]
+    public async Task Result_OfANodeThatIsGone_SaysThatTheActionWasInterrupted() =>
+        AssertContains((await GetAsync($"background/list?{Mail}&result=0123-1-node2")).Text, "may have been interrupted", "node2");
+
+    [Fact]
+    public async Task Drain_OfTheOnlyNode_WarnsAsPbmDoes()
+    {
+        var page = await (await GetAsync("./")).FollowAsync(node.Operator, "Drain…");
+
+        AssertContains(page.Error!, "No node would remain");
+        Assert.Equal("unknown-node", (await GetAsync("drain?node=node9")).ErrorCode);
+        Assert.Equal("changed", (await page.PressAsync(node.Operator, "Drain node1", ("confirmed", "another risk"))).ErrorCode);
+        Assert.Equal(["begun", "failed"], ListOutcomes("mesh drain node1"));
+    }
+
+    [Fact]
+    public async Task FirstPage_WithInstancesThatWaitForASignal_HasTheCountsOfBackgroundWork()
+    {
+        await SampleWorkflow.StartAsync(Work.Host, "signal");
+        var overview = await GetAsync("background");
+
+        var row = (await GetAsync("./")).Select(".backlog tr").Single(one => one.TextContent.Contains("delivery", StringComparison.Ordinal));
+
+        Assert.Single(overview.Select("[aria-label='1 waiting in delivery']"));
+        Assert.Equal(("1", "0"), (row.QuerySelector("[data-label=Waiting]")!.TextContent, row.QuerySelector("[data-label=Scheduled]")!.TextContent));
+    }
+
+    [Fact]
+    public async Task FirstPage_WithAnUnknownService_SaysSoAndShowsNoOtherRing()
+    {
+        var page = await GetAsync("./?service=webhoks");
+
+        AssertContains(page.Error!, "Unknown service", "webhooks");
+        Assert.Empty(page.Select("svg.ring"));
     }
 
     [Fact]
@@ -189,7 +289,10 @@ public sealed class BackgroundPageTests(BackgroundPageTests.Node node) : IClassF
     [InlineData($"background/list?{Mail}&state=5", 400, "invalid-query")]
     [InlineData($"background/list?{Mail}&prefix=%00", 400, "invalid-query")]
     [InlineData($"background/list?{Mail}&after=nonsense", 400, "bad-arguments")]
-    [InlineData("background/settings?kind=limit&name=nothing", 404, "unknown-limit")]
+    [InlineData("background/settings?kind=limit&name=nothing", 404, "unknown-name")]
+    [InlineData("background/settings?kind=service&name=send-mial", 404, "unknown-name")]
+    [InlineData("state?service=webhoks", 404, "unknown-service")]
+    [InlineData($"background/action?{Mail}&do=delete+selected", 400, "invalid-query")]
     public async Task Page_WithAMistake_ExplainsIt(string url, int status, string code)
     {
         var page = await GetAsync(url);
@@ -198,10 +301,11 @@ public sealed class BackgroundPageTests(BackgroundPageTests.Node node) : IClassF
     }
 
     [Theory]
-    [InlineData($"action?{Mail}", "do=delete selected&confirmed=yes")]
-    [InlineData($"action?{Mail}", "do=delete&confirmed=yes")]
+    [InlineData($"action?{Mail}", "do=delete selected&as-of=2999-01-01")]
+    [InlineData($"action?{Mail}", "do=delete&as-of=2999-01-01")]
+    [InlineData($"action?{Mail}", "do=delete all")]
     [InlineData($"action?{Mail}", "do=run-now all")]
-    [InlineData($"action?{Mail}&from=noon", "do=delete all&confirmed=yes")]
+    [InlineData($"action?{Mail}&from=noon", "do=delete all&as-of=2999-01-01")]
     [InlineData($"action?{Mail}", "do=retry all&rate=0")]
     [InlineData($"control?{Mail}", "verb=pause")]
     [InlineData($"control?{Mail}", "verb=pause&for=366d")]
@@ -222,22 +326,19 @@ public sealed class BackgroundPageTests(BackgroundPageTests.Node node) : IClassF
     private static void AssertContains(string text, params string[] parts) =>
         Assert.All(parts, part => Assert.Contains(part, text, StringComparison.Ordinal));
 
-    /// <summary>Submits a form, and follows its redirect.</summary>
+    /// <summary>Submits a form with a new ID, and follows its redirect.</summary>
     internal static async Task<HtmlPage> PostAsync(HttpClient browser, string url, string? formToken, (string Name, string Value)[] fields)
     {
-        formToken ??= DashboardGateway.TokenIn((await HtmlPage.GetAsync(browser, "background/list")).Html);
-        using var form = new FormUrlEncodedContent(
-            fields.Select(field => KeyValuePair.Create(field.Name, field.Value)).Append(new("__RequestVerificationToken", formToken)));
-        using var response = await browser.PostAsync(url, form);
-        return response.StatusCode == HttpStatusCode.SeeOther
-            ? await HtmlPage.GetAsync(browser, response.Headers.Location!.OriginalString)
-            : new(response.StatusCode, await response.Content.ReadAsStringAsync(), IsNoStore: true);
+        var page = await HtmlPage.GetAsync(browser, "drain?node=node1");
+        var id = page.Select("[name=form-id]") is [var field, ..] ? field.GetAttribute("value")! : "";
+        return await HtmlPage.PostAsync(
+            browser, url, [.. fields, ("form-id", id), ("__RequestVerificationToken", formToken ?? DashboardGateway.TokenIn(page.Html))]);
     }
 
     private Task<HtmlPage> PostAsync(string url, params (string Name, string Value)[] fields) => PostAsync(node.Operator, url, formToken: null, fields);
 
-    private async Task<HtmlPage> ConfirmAsync(string url, params (string Name, string Value)[] fields) =>
-        await WaitForResultAsync(await PostAsync(url, [.. fields, ("confirmed", "yes")]));
+    private async Task<HtmlPage> ConfirmAsync(HtmlPage confirmation, string button) =>
+        await WaitForResultAsync(await confirmation.PressAsync(node.Operator, button));
 
     private async Task<HtmlPage> WaitForResultAsync(HtmlPage page)
     {

@@ -15,10 +15,12 @@ namespace Mesh.Tests.Dashboard;
 /// <summary>An application grants the dashboard's roles through its authorization policies.</summary>
 public sealed class DashboardPolicyTests : IDisposable
 {
+    private const string DrainUrl = "/mesh/drain?node=node2";
     private const string Negotiate = "/mesh/_blazor/negotiate?negotiateVersion=1";
 
     private readonly LogBuffer _log = new(1_000, TimeProvider.System);
     private readonly RecordingQueryClient _nodes = new();
+    private readonly DashboardActions _actions = new(); // all hosts are the node "node1"
     private readonly EphemeralDataProtectionProvider _keyRing = new();
 
     private IEnumerable<string> LogMessages => _log.Last(1_000, LogFilter.None).Select(line => line.Message);
@@ -86,7 +88,7 @@ public sealed class DashboardPolicyTests : IDisposable
         var html = await host.Http.GetStringAsync("/mesh/");
 
         Mentions.All(html, "<span class=\"who\">anna</span>", "All 3 nodes are healthy.");
-        Assert.DoesNotMatch("action=\"(drain|sign-out)\"", html);
+        Assert.DoesNotMatch("drain\\?|action=\"sign-out\"", html);
         Assert.Contains("ask your administrator", html, StringComparison.Ordinal);
         Assert.Equal(HttpStatusCode.OK, await PostAsync(host, Negotiate));
         Assert.Equal(HttpStatusCode.Forbidden, (await host.GetAsync("/mesh/state?service=echo")).Status);
@@ -100,10 +102,10 @@ public sealed class DashboardPolicyTests : IDisposable
     {
         await using var host = await StartAsync(environment: environment);
         await LogInAsync(host, "staff", $"{claims}&role=admin");
-        using var page = await host.Http.GetAsync("/mesh/");
+        using var page = await host.Http.GetAsync(DrainUrl);
 
         Assert.Equal("same-origin", Assert.Single(page.Headers.GetValues("Referrer-Policy")));
-        Assert.Equal(HttpStatusCode.OK, await DrainAsync(host, await page.Content.ReadAsStringAsync()));
+        Assert.Equal(HttpStatusCode.SeeOther, await DrainAsync(host, await page.Content.ReadAsStringAsync()));
         Assert.Single(_nodes.Questions);
         Mentions.Any(LogMessages, name, "mesh drain node2");
     }
@@ -113,7 +115,7 @@ public sealed class DashboardPolicyTests : IDisposable
     {
         await using var host = await StartAsync();
         await LogInAsync(host, "staff", "name=anna&sub=1&role=admin");
-        var html = await host.Http.GetStringAsync("/mesh/");
+        var html = await host.Http.GetStringAsync(DrainUrl);
         Assert.Equal(HttpStatusCode.BadRequest, await DrainAsync(host, ""));
 
         await LogInAsync(host, "staff", "name=anna&sub=2&role=admin");
@@ -125,6 +127,17 @@ public sealed class DashboardPolicyTests : IDisposable
     }
 
     [Fact]
+    public async Task Form_AfterTheApplicationsSessionHasEnded_LeadsBackToItsPage()
+    {
+        await using var host = await StartAsync();
+
+        var page = await HtmlPage.PostAsync(host.Http, "/mesh/drain", [("from", DrainUrl)]);
+
+        Assert.Equal((HttpStatusCode.Unauthorized, DrainUrl), (page.Status, page.FindLink("Open the page again")));
+        Assert.DoesNotContain("node1", page.Html, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Form_FromAReplicaWithTheSameKeyRing_IsAccepted()
     {
         await using var first = await StartAsync();
@@ -133,8 +146,9 @@ public sealed class DashboardPolicyTests : IDisposable
         browser.DefaultRequestHeaders.Add("Accept", "text/html");
 
         await SendAsync(first, "/enter/staff?name=anna&role=admin");
-        var html = await browser.GetStringAsync(new Uri(first.Http.BaseAddress!, "/mesh/"));
-        Assert.Equal(HttpStatusCode.OK, await SendAsync(second, "/mesh/drain", GetAntiforgeryField(html), ("node", "node2"), ("confirmed", "yes")));
+        var html = await browser.GetStringAsync(new Uri(first.Http.BaseAddress!, DrainUrl));
+        Assert.Equal(HttpStatusCode.SeeOther, await SendAsync(second, "/mesh/drain", GetHiddenFields(html)));
+        Assert.Single(_nodes.Questions);
 
         async Task<HttpStatusCode> SendAsync(EmbeddingHost host, string path, params (string Name, string Value)[] fields)
         {
@@ -181,7 +195,7 @@ public sealed class DashboardPolicyTests : IDisposable
         var form = await host.Http.GetStringAsync("/mesh/sign-in");
         await PostAsync(host, "/mesh/sign-in", GetAntiforgeryField(form), ("token", DashboardGateway.Operator));
 
-        Assert.Equal(HttpStatusCode.OK, await DrainAsync(host, await host.Http.GetStringAsync("/mesh/")));
+        Assert.Equal(HttpStatusCode.SeeOther, await DrainAsync(host, await host.Http.GetStringAsync(DrainUrl)));
         Mentions.Any(LogMessages, "ops", "mesh drain node2");
     }
 
@@ -221,8 +235,13 @@ public sealed class DashboardPolicyTests : IDisposable
 
     private static (string Name, string Value) GetAntiforgeryField(string html) => ("__RequestVerificationToken", DashboardGateway.TokenIn(html));
 
-    private static Task<HttpStatusCode> DrainAsync(EmbeddingHost host, string html) =>
-        PostAsync(host, "/mesh/drain", GetAntiforgeryField(html), ("node", "node2"), ("confirmed", "yes"));
+    private static (string Name, string Value)[] GetHiddenFields(string html) =>
+    [
+        .. new HtmlPage(HttpStatusCode.OK, html, IsNoStore: true).Select("main input[type=hidden]")
+            .Select(field => (field.GetAttribute("name")!, field.GetAttribute("value")!)),
+    ];
+
+    private static Task<HttpStatusCode> DrainAsync(EmbeddingHost host, string html) => PostAsync(host, "/mesh/drain", GetHiddenFields(html));
 
     private static async Task<HttpStatusCode> PostAsync(EmbeddingHost host, string path, params (string Name, string Value)[] fields)
     {
@@ -255,6 +274,7 @@ public sealed class DashboardPolicyTests : IDisposable
     {
         services.AddSingleton<ILoggerProvider>(_log);
         services.AddSingleton<INodeQueryClient>(_nodes);
+        services.AddSingleton(_actions);
         services.AddSingleton<IDataProtectionProvider>(_keyRing);
         services.AddAuthentication("users").AddCookie("users").AddCookie("staff", cookies => cookies.LoginPath = "/staff");
         services.AddAuthorizationBuilder()

@@ -107,5 +107,28 @@ public sealed class HeadlineTests
         (Tone.Bad, "This node (node1) is not accepting requests."),
         Of(Three with { IsReady = false, NotReady = ["it has no lease."] }));
 
+    [Fact]
+    public void Headline_WithoutTheDatabase_IsRedAndNamesIt()
+    {
+        var headline = Headline.Of(Three with { Alarms = [new("store-lost", "node1", ["node1"], "No writes.")], Obstacles = ["Requests fail."] });
+
+        Assert.Equal((Tone.Bad, "This node (node1) cannot write to the database."), (headline.Tone, headline.Text));
+        Assert.Equal(("Some callers get no answer.", "Requests fail."), (headline.Verdict, headline.More[0]));
+    }
+
+    [Fact]
+    public void Headline_WithAMissingVoter_NamesIt() => Assert.Equal(
+        (Tone.Doubtful, "node3 is missing."),
+        Of(SampleSnapshots.Of(2) with { Alarms = [new("voter-missing", "node3", ["node3"], "A voter has been missing.")] }));
+
+    [Fact]
+    public void Headline_AfterAGracefulShutdown_IsCalm()
+    {
+        var headline = Headline.Of(Three.With(node => node.Name == "node3" ? node with { State = NodeCondition.Removed, HasLeft = true } : node));
+
+        Assert.Equal((Tone.Well, "Both nodes are healthy.", "Callers get answers."), (headline.Tone, headline.Text, headline.Verdict));
+        Mentions.All(Assert.Single(headline.More), "node3", "graceful");
+    }
+
     private static (Tone Tone, string Text) Of(ClusterSnapshot picture) => (Headline.Of(picture).Tone, Headline.Of(picture).Text);
 }

@@ -14,8 +14,16 @@ public sealed class JobPageTests(JobPageTests.Node node) : IClassFixture<JobPage
     {
         Task Export(string text, bool fails);
 
-        Task Hang(CancellationToken cancellationToken);
+        Task Hang(string text, CancellationToken cancellationToken);
     }
+
+    [MeshService("reports")]
+    public interface IReports
+    {
+        Task SendTipsAsync();
+    }
+
+    private IMeshBackground Background => node.Host.Services.GetRequiredService<IMeshBackground>();
 
     private IMesh Cluster => node.Host.Services.GetRequiredService<IMesh>();
 
@@ -50,21 +58,94 @@ public sealed class JobPageTests(JobPageTests.Node node) : IClassFixture<JobPage
     {
         const string Url = "background/cancel?service=exports&id=hung";
         (string, string)[] confirmed = [("confirmed", "yes")];
-        await Cluster.SendAsync(messages => messages.Job<IExports>("hung").Enqueue(exports => exports.Hang(CancellationToken.None)));
+        await Cluster.SendAsync(messages => messages.Job<IExports>("hung").Enqueue(exports => exports.Hang("all rows", CancellationToken.None)));
         await node.Hang.Started.Task.WaitAsync(Patience);
+        AssertContains((await WaitForAsync("background/list?kind=service&name=exports&state=running", "Node node1")).Text, "all rows");
 
         Assert.Equal("forbidden", (await BackgroundPageTests.PostAsync(node.Reader, Url, null, confirmed)).ErrorCode);
         Assert.Equal(HttpStatusCode.BadRequest, (await BackgroundPageTests.PostAsync(node.Operator, Url, "expired", confirmed)).Status);
-        AssertContains((await BackgroundPageTests.PostAsync(node.Operator, Url, null, [])).Text, "Cancel this job?");
-        await WaitForAsync("background/job?id=hung", "Running");
+        var confirmation = await (await WaitForAsync("background/job?id=hung", "Running")).FollowAsync(node.Operator, "Cancel…");
+        var other = await HtmlPage.GetAsync(node.Operator, Url);
+        AssertContains(confirmation.Text, "Cancel this job?", "exports.hang");
 
-        AssertContains((await BackgroundPageTests.PostAsync(node.Operator, Url, null, confirmed)).Text, "Canceled the job.");
+        AssertContains((await confirmation.PressAsync(node.Operator, "Cancel the job")).Text, "Canceled the job.");
         await node.Hang.Signaled.Task.WaitAsync(Patience);
         AssertContains((await WaitForAsync("background/job?id=hung", "has ended")).Text, "has canceled the job");
-        AssertContains((await BackgroundPageTests.PostAsync(node.Operator, Url, null, confirmed)).Text, "Nothing was changed");
-        Assert.Contains(
-            File.ReadLines(node.Host.AuditFile).Select(line => JsonSerializer.Deserialize<AuditEntry>(line, JsonSerializerOptions.Web)!),
-            entry => entry is { Token: "ops", Command: "background cancel exports hung", Outcome: "done" });
+        AssertContains((await confirmation.PressAsync(node.Operator, "Cancel the job")).Text, "Canceled the job.");
+        Assert.Equal("already-ended", (await other.PressAsync(node.Operator, "Cancel the job")).ErrorCode);
+        Assert.Equal(
+            ["begun", "done", "begun", "failed"],
+            File.ReadLines(node.Host.AuditFile).Select(line => JsonSerializer.Deserialize<AuditEntry>(line, JsonSerializerOptions.Web)!)
+                .Where(entry => entry is { Token: "ops", Command: "background cancel exports hung" })
+                .Select(entry => entry.Outcome));
+    }
+
+    [Fact]
+    public async Task Cancel_AfterANewJobHasTakenTheId_LeavesTheNewJob()
+    {
+        await DelayAsync("sync/1", "first");
+        var confirmation = await HtmlPage.GetAsync(node.Operator, "background/cancel?service=exports&id=sync/1");
+        await Background.CancelJobAsync("exports", "sync/1");
+        await DelayAsync("sync/1", "second");
+
+        var result = await confirmation.PressAsync(node.Operator, "Cancel the job");
+
+        Assert.Equal((HttpStatusCode.Conflict, "changed"), (result.Status, result.ErrorCode));
+        Assert.Equal(MeshJobState.Scheduled, (await Background.FindJobAsync("exports", "sync/1"))!.State);
+    }
+
+    [Fact]
+    public async Task RetryLink_OfAFailedJob_ListsAndNamesOnlyThatJob()
+    {
+        await Cluster.SendAsync(messages =>
+            Array.ForEach(["order-1", "order-10"], id => messages.Job<IExports>(id).Enqueue(exports => exports.Export("down", true))));
+        await WaitForAsync("background/job?id=order-10", "The last attempt has failed");
+
+        var list = await (await WaitForAsync("background/job?id=order-1", "The last attempt has failed")).FollowAsync(node.Operator, "Retry in the list of failed work");
+
+        Assert.StartsWith("order-1 ", Assert.Single(list.GetRows("items")), StringComparison.Ordinal);
+        AssertContains((await list.PressAsync(node.Operator, "Retry all that match…")).Text, "Retry 1 failed item");
+        Assert.Equal("job order-1", Assert.Single((await list.PressAsync(node.Operator, "Delete job order-1")).Select(".chosen-items b")).TextContent);
+    }
+
+    [Theory]
+    [InlineData("quote", "argument=say+%22hi%22")]
+    [InlineData("emoji", "argument=%F0%9F%8E%89")]
+    [InlineData("created", "from=2000-01-01+12:00:00+UTC")]
+    [InlineData("method", "method=Export+")]
+    public async Task List_OfDelayedJobs_FindsThemByTheirFilter(string id, string filter)
+    {
+        await DelayAsync(id, "say \"hi\" 🎉");
+
+        var list = await HtmlPage.GetAsync(node.Operator, $"background/list?kind=service&name=exports&state=scheduled&key={id}&{filter}");
+
+        Assert.Single(list.GetRows("items"));
+    }
+
+    [Fact]
+    public async Task List_RightAfterNewJobs_CountsThem()
+    {
+        const string Url = "background/list?kind=service&name=reports&state=queued";
+        await Background.PauseAsync(PauseTarget.Service("reports"));
+        await HtmlPage.GetAsync(node.Operator, "background"); // shares a count
+        await Cluster.SendAsync(messages => Array.ForEach(new int[60], _ => messages.Enqueue<IReports>(reports => reports.SendTipsAsync())));
+
+        var (queued, failed) = (await HtmlPage.GetAsync(node.Operator, Url), await HtmlPage.GetAsync(node.Operator, Url.Replace("queued", "failed", StringComparison.Ordinal)));
+
+        Assert.Equal(50, queued.GetRows("items").Length);
+        Assert.All([queued, failed], page => Assert.NotNull(page.FindLink("○ Queued 60")));
+    }
+
+    [Theory]
+    [InlineData("case", "service=Reports+")]
+    [InlineData("name", "method=SendTipsAsync")]
+    [InlineData("both", "service=reports&method=+sendtipsasync+&before=2999-01-01+12:00:00+UTC")]
+    public async Task EndedJobs_FilteredAsAUserWouldType_AreFound(string id, string filter)
+    {
+        await Cluster.SendAsync(messages => messages.Job<IReports>(id).EnqueueAfter(TimeSpan.FromDays(1), reports => reports.SendTipsAsync()));
+        await Background.CancelJobAsync("reports", id);
+
+        Assert.Contains(id, (await HtmlPage.GetAsync(node.Operator, $"background/ended?{filter}")).GetRows("ended jobs"));
     }
 
     [Fact]
@@ -104,7 +185,8 @@ public sealed class JobPageTests(JobPageTests.Node node) : IClassFixture<JobPage
     [InlineData("before=yesterday", 400, "must have the form")]
     [InlineData("after=9000000000000000000/a/b", 400, "position of the page")]
     [InlineData("after=0/a/b", 200, "No job matches")]
-    [InlineData("before=9999-12-31T23:59&service=%3Cimg%3E", 200, "No job matches")]
+    [InlineData("before=9999-12-31T23:59&service=%3Cimg%3E", 404, "named '<img>'. The names are: exports, reports, webhooks.")]
+    [InlineData("service=exports&method=Import", 404, "Unknown method 'Import'. The methods are: export, hang.")]
     public async Task EndedJobs_UnusualFilter_IsExplained(string query, int status, string text)
     {
         var page = await HtmlPage.GetAsync(node.Operator, $"background/ended?{query}");
@@ -128,6 +210,12 @@ public sealed class JobPageTests(JobPageTests.Node node) : IClassFixture<JobPage
 
     private static void AssertContains(string text, params string[] parts) =>
         Assert.All(parts, part => Assert.Contains(part, text, StringComparison.Ordinal));
+
+    private async Task DelayAsync(string id, string text)
+    {
+        await Cluster.SendAsync(messages => messages.Job<IExports>(id).EnqueueAfter(TimeSpan.FromDays(1), exports => exports.Export(text, false)));
+        await WaitForAsync($"background/job?service=exports&id={id}", "The job is due later");
+    }
 
     private async Task<HtmlPage> WaitForAsync(string url, string text)
     {
@@ -153,7 +241,9 @@ public sealed class JobPageTests(JobPageTests.Node node) : IClassFixture<JobPage
             Host = await StoredStateHost.StartAsync(
                 DashboardGateway.Tokens,
                 services => services.AddSingleton(Hang),
-                mesh => mesh.AddService<IExports, Exports>(jobs => jobs.MessageAttempts = 1).AddService<ISampleWebhooks, SampleWork.Webhooks>());
+                mesh => mesh.AddService<IExports, Exports>(jobs => jobs.MessageAttempts = 1)
+                    .AddService<IReports, Reports>()
+                    .AddService<ISampleWebhooks, SampleWork.Webhooks>());
             (Operator, Reader) = (Host.CreateBrowser(), Host.CreateBrowser());
             await StatePageTests.Node.SignInAsync(Operator, DashboardGateway.Operator);
             await StatePageTests.Node.SignInAsync(Reader, DashboardGateway.Reader);
@@ -169,11 +259,16 @@ public sealed class JobPageTests(JobPageTests.Node node) : IClassFixture<JobPage
         public TaskCompletionSource Signaled { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 
+    internal sealed class Reports : IReports
+    {
+        public Task SendTipsAsync() => Task.CompletedTask;
+    }
+
     internal sealed class Exports(HangEvents events) : IExports
     {
         public Task Export(string text, bool fails) => fails ? throw new IOException(text) : Task.CompletedTask;
 
-        public async Task Hang(CancellationToken cancellationToken)
+        public async Task Hang(string text, CancellationToken cancellationToken)
         {
             using var registration = cancellationToken.Register(() => events.Signaled.TrySetResult());
             events.Started.TrySetResult();

@@ -166,23 +166,16 @@ public sealed class PageTests : BunitContext
     }
 
     [Fact]
-    public void Page_WorkWaits_ShowsCountsAndAges()
+    public void KeyLookup_WhileTheBusiestServiceChanges_KeepsTheTypedKey()
     {
         var page = Render<Home>();
-        Assert.Empty(page.FindAll(".backlog"));
-        var backlog = BacklogTable.Create(
-            [
-                new("mail", 100_000, 3, 0) { MessageAge = TimeSpan.FromSeconds(125) },
-                new("idle", 0, 0, 0),
-                new("cart", 1, 0, 7) { MessageAge = null, ReminderAge = TimeSpan.FromHours(25) },
-            ],
-            [new("export", new(new(200_000, TimeSpan.FromMinutes(61)), new(4, TimeSpan.FromSeconds(9)), Scheduled: 12, Running: 20))]);
+        page.Find("#key").Input("half a ke");
+        var next = SampleSnapshots.Of(3, number: 2);
 
-        _source.Publish(SampleSnapshots.Of(3, number: 2) with { Backlog = backlog });
+        _source.Publish(next with { Services = [.. next.Services.Select(service => service with { Run = service.Name == "sessions" ? 1e6 : 0 })] });
 
-        page.WaitForAssertion(() => Assert.Equal(
-            ["cart|1|unknown|0|7|1 d 1 h", "mail|100,000+|2 min 5 s|3|0|-", "export|12|200,000|1 h 1 min|4|9 s|20"],
-            page.FindAll(".backlog tbody tr").Select(row => string.Join('|', row.Children.Select(cell => cell.TextContent)))));
+        page.WaitForAssertion(() => Assert.Equal("sessions", page.Find(".ring-panel [aria-current]").TextContent));
+        Assert.Equal("half a ke", page.Find("#key").GetAttribute("value"));
     }
 
     [Fact]

@@ -25,7 +25,9 @@ public sealed class SchedulePageTests
         await StatePageTests.Node.SignInAsync(reader, DashboardGateway.Reader);
 
         var refused = await PostAsync(reader, ("verb", "trigger"));
-        var triggered = await PostAsync(ops, ("verb", "trigger"));
+        var overview = await HtmlPage.GetAsync(ops, "background");
+        var doubleClick = await Task.WhenAll(overview.PressAsync(ops, "Start one run now"), overview.PressAsync(ops, "Start one run now"));
+        var triggered = doubleClick[0];
         var overlapping = await PostAsync(ops, ("verb", "trigger"));
         var paused = await PostAsync(ops, ("verb", "pause"), ("for", "until-resumed"), ("reason", "audit"));
         var first = "";
@@ -34,6 +36,7 @@ public sealed class SchedulePageTests
         var resumed = await PostAsync(ops, ("verb", "resume"));
 
         Assert.Equal("forbidden", refused.ErrorCode);
+        Assert.Equal(triggered.Url, doubleClick[1].Url);
         Mentions.All(triggered.Text, "Triggered the schedule 'yearly'", "webhooks.post", "7 7 7 29 2 *", "Europe/Berlin", "06:07:07", "queued");
         Assert.Contains("background/job?service=webhooks&id=yearly", WebUtility.HtmlDecode(triggered.Html), StringComparison.Ordinal);
         Assert.Equal((HttpStatusCode.Conflict, "still-running"), (overlapping.Status, overlapping.ErrorCode));

@@ -27,7 +27,7 @@ public sealed class SignInTests
         var html = await page.Content.ReadAsStringAsync();
         Assert.Contains("All 3 nodes are healthy.", html, StringComparison.Ordinal);
         Assert.Contains("<span class=\"who\">reader</span>", html, StringComparison.Ordinal);
-        Assert.DoesNotContain("action=\"drain\"", html, StringComparison.Ordinal);
+        Assert.DoesNotContain("drain?", html, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -58,7 +58,7 @@ public sealed class SignInTests
         using var change = await gateway.PostAsync("/v1/services/echo/k");
 
         Assert.Contains("; httponly", cookie, StringComparison.OrdinalIgnoreCase);
-        Assert.Contains("; samesite=strict", cookie, StringComparison.OrdinalIgnoreCase);
+        Assert.Contains("; samesite=lax", cookie, StringComparison.OrdinalIgnoreCase);
         Assert.DoesNotContain(DashboardGateway.Operator, cookie, StringComparison.Ordinal);
         Assert.Equal(HttpStatusCode.Unauthorized, api.StatusCode);
         Assert.Equal(HttpStatusCode.Unauthorized, change.StatusCode);
@@ -170,19 +170,80 @@ public sealed class SignInTests
     }
 
     [Fact]
+    public async Task SignOut_WithACopyOfTheCookie_EndsTheSessionOfTheCopyAndKeepsTheTarget()
+    {
+        await using var gateway = await DashboardGateway.StartAsync(DashboardGateway.Tokens);
+        using var form = await gateway.Browser.GetAsync("/sign-in");
+        using var entered = await gateway.SignInAsync(DashboardGateway.Operator);
+        using var copy = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false }) { BaseAddress = gateway.Address };
+        var cookies = new[] { form, entered }.SelectMany(response => response.Headers.GetValues("Set-Cookie")).Select(cookie => cookie.Split(';')[0]);
+        copy.DefaultRequestHeaders.Add("Cookie", string.Join("; ", cookies));
+        var question = await HtmlPage.GetAsync(copy, "/drain?node=node2");
+
+        (await gateway.SubmitAsync("/", "/sign-out")).Dispose();
+        var refused = await question.PressAsync(copy, "Drain node2");
+
+        Assert.Equal(HttpStatusCode.Unauthorized, refused.Status);
+        Assert.Equal(HttpStatusCode.Redirect, (await HtmlPage.GetAsync(copy, "/drain?node=node2")).Status);
+        Assert.Empty(gateway.Asked.Questions);
+        Mentions.All(refused.Error!, "session has ended", "nothing was changed");
+        Assert.Equal("/drain?node=node2", (await refused.PressAsync(copy, "Sign in", ("token", DashboardGateway.Operator))).Url);
+    }
+
+    [Fact]
+    public async Task Form_FromAnEarlierSession_LeadsBackToItsPage()
+    {
+        await using var gateway = await DashboardGateway.StartAsync(DashboardGateway.Tokens);
+        var signIn = await HtmlPage.GetAsync(gateway.Browser, "/sign-in?to=/background");
+        (await gateway.SignInAsync(DashboardGateway.Operator)).Dispose();
+        var question = await HtmlPage.GetAsync(gateway.Browser, "/drain?node=node2");
+        (await gateway.SubmitAsync("/", "/sign-out")).Dispose();
+        (await gateway.SignInAsync(DashboardGateway.Operator)).Dispose();
+
+        var refused = await question.PressAsync(gateway.Browser, "Drain node2");
+        var signInAgain = await signIn.PressAsync(gateway.Browser, "Sign in", ("token", DashboardGateway.Operator));
+
+        Assert.Equal(("form-expired", "/drain?node=node2"), (refused.ErrorCode, refused.FindLink("Open the page of the form again")));
+        Assert.Equal("/background", (await signInAgain.PressAsync(gateway.Browser, "Sign in", ("token", DashboardGateway.Operator))).Url);
+        Assert.Empty(gateway.Asked.Questions);
+    }
+
+    [Fact]
+    public async Task SignIn_AReaderFollowsTheAdvice_GetsTheFormAndReturnsAsAnOperator()
+    {
+        await using var gateway = await DashboardGateway.StartAsync(DashboardGateway.Tokens);
+        (await gateway.SignInAsync(DashboardGateway.Reader)).Dispose();
+
+        var form = await (await HtmlPage.GetAsync(gateway.Browser, "/drain?node=node2")).FollowAsync(gateway.Browser, "Sign in as an operator");
+
+        Mentions.All((await form.PressAsync(gateway.Browser, "Sign in", ("token", DashboardGateway.Operator))).Text, "Drain node2?");
+    }
+
+    [Fact]
+    public async Task Page_ThatFailsUnexpectedly_HasAWayOn()
+    {
+        await using var gateway = await DashboardGateway.StartAsync(
+            configure: services => services.AddSingleton<IMeshState>(new FakeMeshState { OnExplain = (_, _) => throw new InvalidOperationException("secret") }));
+
+        var page = await HtmlPage.GetAsync(gateway.Browser, "/?service=echo&key=k");
+
+        Assert.Equal((HttpStatusCode.InternalServerError, "unexpected", "./"), (page.Status, page.ErrorCode, page.FindLink("Dashboard")));
+        Assert.DoesNotContain("secret", page.Html, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task AnOperatorDrainsANodeWhenThatIsMeant()
     {
         await using var gateway = await DashboardGateway.StartAsync(DashboardGateway.Tokens);
         (await gateway.SignInAsync(DashboardGateway.Operator)).Dispose();
-        using var asked = await gateway.SubmitAsync("/", "/drain", ("node", "node2"));
-        var question = await asked.Content.ReadAsStringAsync();
-        Assert.Contains("<h1>Drain node2?</h1>", question, StringComparison.Ordinal);
+        var question = await HtmlPage.GetAsync(gateway.Browser, "/drain?node=node2");
+        Mentions.All(question.Text, "Drain node2?");
         Assert.Empty(gateway.Asked.Questions);
 
-        using var done = await gateway.PostAsync(
-            "/drain", ("__RequestVerificationToken", DashboardGateway.TokenIn(question)), ("node", "node2"), ("confirmed", "yes"));
+        await question.PressAsync(gateway.Browser, "Drain node2");
+        var again = await question.PressAsync(gateway.Browser, "Drain node2");
 
-        Assert.Contains("node2 is draining. In progress: 2 requests.", await done.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        Mentions.All(again.Text, "node2 is draining. In progress: 2 requests.");
         var (node, kind, said) = Assert.Single(gateway.Asked.Questions);
         Assert.Equal(("node2", "drain-1"), (node, kind));
         Assert.Contains("ops at 127.0.0.1, through the dashboard of node1", said, StringComparison.Ordinal);

@@ -118,13 +118,56 @@ public sealed class WorkflowPageTests(WorkflowPageTests.Node node) : IClassFixtu
     {
         var delivery = await SampleWorkflow.StartAsync(node.Host, verb);
 
-        Mentions.All((await PostAsync(node.Operator, verb, verb, isConfirmed: false)).Text, $"delivery/{verb}?", "cannot undo");
+        var (confirmation, other) = (await AskAsync(verb, verb), await AskAsync(verb, verb));
+        Mentions.All(confirmation.Text, $"delivery/{verb}?", "cannot undo");
         Assert.Equal(WorkflowPhase.Running, (await delivery.GetStatusAsync()).Phase);
 
-        Assert.Equal(HttpStatusCode.SeeOther, (await PostAsync(node.Operator, verb, verb)).Status);
+        var results = await Task.WhenAll(ConfirmAsync(confirmation), ConfirmAsync(confirmation));
+        Assert.All(results, result => Assert.Equal((HttpStatusCode.OK, results[0].Url), (result.Status, result.Url)));
         Assert.Equal(phase, (await delivery.GetStatusAsync()).Phase);
-        Assert.Equal([("ops", command, "begun"), ("ops", command, "done")], ReadAudit().Where(entry => entry.Command == command));
-        Assert.Equal("already-ended", (await PostAsync(node.Operator, "resume", verb)).ErrorCode);
+        Assert.Equal("already-ended", (await ConfirmAsync(other)).ErrorCode);
+        Assert.Equal(["begun", "done", "begun", "failed"], ReadAudit().Where(entry => entry.Command == command).Select(entry => entry.Outcome));
+        Assert.Equal("already-ended", (await GetAsync(confirmation.Url!)).ErrorCode); // the button Back
+    }
+
+    [Fact]
+    public async Task Cancel_OfAnInstanceThatHasJustCompleted_FailsAsInPbm()
+    {
+        var delivery = await SampleWorkflow.StartAsync(node.Host, "late");
+        var confirmation = await AskAsync("cancel", "late");
+        await delivery.Pay(new(1));
+        await delivery.GetResultAsync();
+
+        var result = await ConfirmAsync(confirmation);
+
+        Assert.Equal((HttpStatusCode.Conflict, "already-ended"), (result.Status, result.ErrorCode));
+        Assert.Contains(("ops", "workflows cancel delivery late", "failed"), ReadAudit());
+        Mentions.All((await node.Host.RunPbmAsync("workflows", "cancel", "delivery", "late")).Error, "has ended: it is Completed");
+    }
+
+    [Fact]
+    public async Task Terminate_AfterTheKeyWasStartedAgain_LeavesTheNewRun()
+    {
+        await SampleWorkflow.StartAsync(node.Host, "again");
+        var confirmation = await AskAsync("terminate", "again");
+        await node.Host.GetPbmOutputAsync("workflows", "terminate", "delivery", "again");
+        await node.Host.GetPbmOutputAsync("workflows", "delete", "delivery", "again");
+        var delivery = await SampleWorkflow.StartAsync(node.Host, "again");
+
+        Assert.Equal("changed", (await ConfirmAsync(confirmation)).ErrorCode);
+        Assert.Equal(WorkflowPhase.Running, (await delivery.GetStatusAsync()).Phase);
+    }
+
+    [Fact]
+    public async Task Cancel_OfAnInstanceThatKeepsWaiting_ShowsInBothLists()
+    {
+        await SampleWorkflow.StartAsync(node.Host, "patient", SampleWorkflow.Patient);
+
+        await ConfirmAsync(await AskAsync("cancel", "patient"));
+
+        Mentions.All((await GetAsync("workflows?prefix=patient")).Text, "Cancellation requested");
+        var list = await GetAsync("background/list?kind=workflow&name=delivery&state=waiting&key=patient");
+        Assert.Contains(list.Select(".progress dd"), fact => fact.TextContent == "Cancellation requested");
     }
 
     [Fact]
@@ -132,7 +175,7 @@ public sealed class WorkflowPageTests(WorkflowPageTests.Node node) : IClassFixtu
     {
         await SampleWorkflow.StartAsync(node.Host, "resume", SampleWorkflow.Buggy);
 
-        Assert.Equal(HttpStatusCode.SeeOther, (await PostAsync(node.Operator, "resume", "resume", isConfirmed: false)).Status);
+        Mentions.All((await (await GetAsync(GetUrl("resume"))).PressAsync(node.Operator, "Resume")).Text, "Resumed the instance.");
         Assert.Contains(("ops", "workflows resume delivery resume", "done"), ReadAudit());
     }
 
@@ -145,9 +188,10 @@ public sealed class WorkflowPageTests(WorkflowPageTests.Node node) : IClassFixtu
         Assert.Equal(HttpStatusCode.BadRequest, (await PostAsync(node.Operator, "terminate", "guarded", formToken: "expired")).Status);
         Assert.Equal("invalid-query", (await PostAsync(node.Operator, "delete", "guarded")).ErrorCode);
         Assert.Equal("not-started", (await PostAsync(node.Operator, "cancel", "missing")).ErrorCode);
+        Assert.Equal("changed", (await PostAsync(node.Operator, "terminate", "guarded")).ErrorCode); // without a confirmation
 
         Assert.Equal(WorkflowPhase.Running, (await delivery.GetStatusAsync()).Phase);
-        Assert.Contains(("reader", "POST /workflows/action", "refused"), ReadAudit());
+        Assert.Contains(("reader", $"POST /{GetActionUrl("terminate", "guarded")}", "refused"), ReadAudit());
     }
 
     [Fact]
@@ -175,21 +219,15 @@ public sealed class WorkflowPageTests(WorkflowPageTests.Node node) : IClassFixtu
 
     private static string GetUrl(string key) => $"workflows/instance?service=delivery&key={Uri.EscapeDataString(key)}";
 
-    private static async Task<HtmlPage> PostAsync(HttpClient browser, string verb, string key, bool isConfirmed = true, string? formToken = null)
-    {
-        using var form = new FormUrlEncodedContent(new Dictionary<string, string>
-        {
-            ["__RequestVerificationToken"] = formToken ?? DashboardGateway.TokenIn((await HtmlPage.GetAsync(browser, "workflows")).Html),
-            ["service"] = "delivery",
-            ["key"] = key,
-            ["verb"] = verb,
-            ["confirmed"] = isConfirmed ? "yes" : "",
-            ["reason"] = "refunded",
-        });
-        using var response = await browser.PostAsync("workflows/action", form);
-        Assert.Equal(response.StatusCode == HttpStatusCode.SeeOther ? $"/mesh/{GetUrl(key)}" : null, response.Headers.Location?.OriginalString);
-        return new(response.StatusCode, await response.Content.ReadAsStringAsync(), response.Headers.CacheControl?.NoStore == true);
-    }
+    private static string GetActionUrl(string verb, string key) => $"workflows/action?service=delivery&key={key}&verb={verb}";
+
+    private static Task<HtmlPage> PostAsync(HttpClient browser, string verb, string key, string? formToken = null) =>
+        BackgroundPageTests.PostAsync(browser, GetActionUrl(verb, key), formToken, []);
+
+    private Task<HtmlPage> AskAsync(string verb, string key) => GetAsync(GetActionUrl(verb, key));
+
+    private Task<HtmlPage> ConfirmAsync(HtmlPage confirmation) =>
+        confirmation.PressAsync(node.Operator, confirmation.Select("button.danger")[0].TextContent, ("reason", "refunded"));
 
     private Task<HtmlPage> GetAsync(string url) => HtmlPage.GetAsync(node.Operator, url);
 

@@ -26,7 +26,7 @@ public sealed class BacklogOperatorTests
 
         var browser = host.CreateBrowser();
         await ShowsAsync(async () => (await host.RunPbmAsync("state", "backlog")).Output, "export +2 +3 .* s +0 +- +1");
-        await ShowsAsync(async () => (await HtmlPage.GetAsync(browser, "")).Html, "Queued for a worker\"[^>]*>3<");
+        await ShowsAsync(async () => (await HtmlPage.GetAsync(browser, "")).Html, "data-label=\"Queued\"[^>]*>3<");
         var export = JsonNode.Parse(await host.GetPbmOutputAsync("state", "backlog", "--json"))!["workflows"]![0]!;
         Assert.Equal((2, 3, 1), ((int)export["scheduled"]!, (int)export["queuedForWorker"]!["count"]!, (int)export["running"]!));
         Mentions.All(await host.GetPbmOutputAsync("workflows", "show", "export", "3"), "queued for a worker");

@@ -99,26 +99,27 @@ public sealed class RepairOperatorTests(RepairNode node) : IClassFixture<RepairN
         var (browser, failedAt) = (host.CreateBrowser(), (await repair.GetStatusAsync()).EndedAt);
         await StatePageTests.Node.SignInAsync(browser, DashboardGateway.Operator);
         var page = await HtmlPage.GetAsync(browser, "workflows/instance?service=repair&key=page");
-        Mentions.All(page.Text, "Retry…");
 
-        Assert.Equal(HttpStatusCode.OK, await PostAsync(confirmed: ""));
+        var confirmation = await page.FollowAsync(browser, "Retry…");
         Assert.Equal(failedAt, (await repair.GetStatusAsync()).EndedAt);
-        Assert.Equal(HttpStatusCode.SeeOther, await PostAsync(confirmed: "yes"));
+        Assert.Equal(HttpStatusCode.OK, (await confirmation.PressAsync(browser, "Retry the instance")).Status);
         Assert.NotEqual(failedAt, (await repair.GetStatusAsync()).EndedAt);
+    }
 
-        async Task<HttpStatusCode> PostAsync(string confirmed)
-        {
-            using var form = new FormUrlEncodedContent(new Dictionary<string, string>
-            {
-                ["__RequestVerificationToken"] = DashboardGateway.TokenIn(page.Html),
-                ["service"] = "repair",
-                ["key"] = "page",
-                ["verb"] = "retry",
-                ["confirmed"] = confirmed,
-            });
-            using var response = await browser.PostAsync("workflows/action", form);
-            return response.StatusCode;
-        }
+    [Fact]
+    public async Task Retry_OfAnInstanceThatHasFailedByItself_IsNotOffered()
+    {
+        await using var host = await SampleWorkflow.StartHostAsync(DashboardGateway.Tokens);
+        await SampleWorkflow.StartAsync(host, "refused", SampleWorkflow.Forbidden);
+        var browser = host.CreateBrowser();
+        await StatePageTests.Node.SignInAsync(browser, DashboardGateway.Operator);
+
+        var list = await HtmlPage.GetAsync(browser, "background/list?kind=workflow&name=delivery");
+        var page = await list.FollowAsync(browser, "refused");
+
+        Assert.Equal("Delete…", Assert.Single(list.Select("td.act button")).TextContent);
+        Assert.Null(page.FindLink("Retry…"));
+        Mentions.All(page.Text, "cannot be retried");
     }
 
     private Task<string> RunAsync(params string[] words) => node.Host.GetPbmOutputAsync(["workflows", .. words]);

@@ -40,10 +40,12 @@ internal sealed class BackgroundReader(
         ];
     }
 
-    public async Task<BackgroundOverview> GetOverviewAsync(CancellationToken cancellationToken)
+    /// <summary>Counts all services, workflows and limits, or only those with one name.</summary>
+    public async Task<BackgroundOverview> GetOverviewAsync(CancellationToken cancellationToken, string? only = null)
     {
         await start.WaitAsync(cancellationToken).ConfigureAwait(false);
-        var (names, warnings) = (await ListNamesAsync().ConfigureAwait(false), new List<string>());
+        var names = (await ListNamesAsync().ConfigureAwait(false)).FindAll(name => only is null || name.Name == only);
+        var warnings = new List<string>();
         var answers = await running.CountAsync(warnings, cancellationToken).ConfigureAwait(false);
         var runningIds = answers.SelectMany(answer => answer.Value!.Items, (answer, work) => RunningWorkReader.CreateItem(work, answer.Node))
             .ToLookup(item => item.Service, item => item.Id);
@@ -132,11 +134,7 @@ internal sealed class BackgroundReader(
             : [];
 
         // The store has the messages and reminders that the nodes have reported, too: as queued, or under a lease.
-        var mail = executing.Select(entry => entry.Item!).Where(item => item.Kind != BackgroundItemKind.Workflow).ToList();
-        var reported = mail.Select(item => item.Id).ToHashSet();
-        var storedMatches = filter is { State: BackgroundState.Running, NeedsStoredDetails: true }
-            ? await FindStoredMatchesAsync(filter, mail, cancellationToken).ConfigureAwait(false)
-            : [];
+        var reported = executing.Where(entry => entry.Item!.Kind != BackgroundItemKind.Workflow).Select(entry => entry.Item!.Id).ToHashSet();
         IEnumerable<WorkRange> ranges = filter switch
         {
             { IsOnlyNumbered: true } => messages.GetRanges(filter),
@@ -149,14 +147,60 @@ internal sealed class BackgroundReader(
             var entries = range(after?.Range == index ? after : null, pageSize, cancellationToken);
             await foreach (var (item, position) in entries.ConfigureAwait(false))
             {
-                var isMatch = item is not null && (filter.Matches(item) || storedMatches.Contains(item.Id))
-                    && (item.Node is not null || !reported.Contains(item.Id));
+                var isMatch = item is not null && filter.Matches(item) && (item.Node is not null || !reported.Contains(item.Id));
                 yield return new(isMatch ? AddPause(MarkSignal(item!)) : null, position with { Range = index });
             }
         }
 
         IAsyncEnumerable<WorkEntry> ReadExecuting(WorkPosition? last, int size, CancellationToken token) =>
-            executing.Where(entry => string.CompareOrdinal(entry.Position.Key, last?.Key) > 0).ToAsyncEnumerable();
+            executing.Where(entry => string.CompareOrdinal(entry.Position.Key, last?.Key) > 0).Chunk(size).ToAsyncEnumerable()
+                .SelectMany((page, cancellation) => AddStoredDetailsAsync(filter, page, cancellation));
+    }
+
+    /// <exception cref="MeshException">No service, workflow or limit has the name. The message lists the known names.</exception>
+    public async Task ThrowIfUnknownAsync(string name, bool isLimit)
+    {
+        var known = (await ListNamesAsync().ConfigureAwait(false))
+            .Where(row => (row.Kind == BackgroundSummaryKind.Limit) == isLimit)
+            .Select(row => row.Name)
+            .ToList();
+        if (!known.Contains(name) && (isLimit || name is not (LimitStatus.Service or ScheduledRuns.Service)))
+        {
+            var what = isLimit ? "limit. There is no limit" : "service. There is no service or workflow with background work";
+            throw WorkErrors.CreateUnknownName($"Unknown {what} named '{name}'. The names are: {string.Join(", ", known.DefaultIfEmpty("none"))}.");
+        }
+    }
+
+    /// <summary>Lists ended jobs. The filter can name a service in any letter case, and a method also by its C# name.</summary>
+    /// <exception cref="MeshException">No job matches, and the service or the method is unknown.</exception>
+    public async Task<EndedJobPage> ListEndedAsync(EndedJobFilter filter)
+    {
+        var all = (await ListNamesAsync().ConfigureAwait(false)).Where(row => row.Kind != BackgroundSummaryKind.Limit)
+            .Select(row => row.Name)
+            .ToList();
+        var service = all.Contains(filter.Service) ? filter.Service : all.Find(name => IsSame(name, filter.Service)) ?? filter.Service;
+        var contracts = all.Where(name => service == "" || name == service).Select(findContract).ToList();
+        var methods = contracts.SelectMany(contract => contract?.Methods ?? []).ToList();
+        var method = methods.SelectMany(known => known.Names).FirstOrDefault(name => IsSame(name, filter.Method))
+            ?? methods.Find(known => IsSame(known.Info.Name, filter.Method))?.Name;
+        var page = await new EndedJobReader(store).ListAsync(filter with { Service = service, Method = method ?? filter.Method })
+            .ConfigureAwait(false);
+
+        // Records outlive their service and their method, so a name is unknown only if it finds nothing.
+        if (page.Jobs.Count == 0 && service != "")
+        {
+            await ThrowIfUnknownAsync(service, isLimit: false).ConfigureAwait(false);
+        }
+
+        if (page.Jobs.Count == 0 && filter.Method != "" && method is null && !contracts.Contains(null))
+        {
+            var names = methods.Select(known => known.Name).Where(name => name[0] != '$').Distinct().Order(StringComparer.Ordinal);
+            throw WorkErrors.CreateUnknownName($"Unknown method '{filter.Method}'. The methods are: {string.Join(", ", names)}.");
+        }
+
+        return page;
+
+        static bool IsSame(string name, string typed) => name.Equals(typed, StringComparison.OrdinalIgnoreCase);
     }
 
     private BackgroundFilter ResolveMethod(BackgroundFilter filter, List<string> warnings)
@@ -179,24 +223,21 @@ internal sealed class BackgroundReader(
         return filter;
     }
 
-    /// <summary>Returns the IDs of the running messages and reminders whose rows match a filter.</summary>
-    private async Task<HashSet<string>> FindStoredMatchesAsync(
-        BackgroundFilter filter, List<BackgroundItem> mail, CancellationToken cancellationToken)
+    /// <summary>Adds what only the store knows of running messages and reminders.</summary>
+    private async ValueTask<IEnumerable<WorkEntry>> AddStoredDetailsAsync(
+        BackgroundFilter filter, WorkEntry[] page, CancellationToken cancellationToken)
     {
-        var matches = new HashSet<string>();
-        foreach (var page in mail.Chunk(ScanPageSize))
+        var mail = page.Select(entry => entry.Item!).Where(item => item.Kind != BackgroundItemKind.Workflow).ToList();
+        var stored = (await messages.ReadItemsAsync([.. mail.Select(item => item.Number)]).ConfigureAwait(false)).Values.ToList();
+        foreach (var range in reminders.GetRanges(filter with { State = BackgroundState.Queued, Ids = [.. mail.Select(item => item.Id)] }))
         {
-            var stored = (await messages.ReadItemsAsync([.. page.Select(item => item.Number)]).ConfigureAwait(false)).Values.ToList();
-            foreach (var range in reminders.GetRanges(filter with { State = BackgroundState.Queued, Ids = [.. page.Select(item => item.Id)] }))
-            {
-                var rows = await range(after: null, ScanPageSize, cancellationToken).ToListAsync(cancellationToken).ConfigureAwait(false);
-                stored.AddRange(rows.Select(row => row.Item).OfType<BackgroundItem>());
-            }
-
-            matches.UnionWith(stored.Where(filter.Matches).Select(item => item.Id));
+            var rows = await range(after: null, ScanPageSize, cancellationToken).ToListAsync(cancellationToken).ConfigureAwait(false);
+            stored.AddRange(rows.Select(row => row.Item).OfType<BackgroundItem>());
         }
 
-        return matches;
+        return page.Select(entry => stored.Find(item => item.Id == entry.Item!.Id) is { } row
+            ? entry with { Item = entry.Item! with { Arguments = row.Arguments, CreatedAt = row.CreatedAt, Error = row.Error } }
+            : entry);
     }
 
     private BackgroundPause[] FindPauses(string name, BackgroundSummaryKind kind)
@@ -285,15 +326,6 @@ internal sealed class BackgroundReader(
                 $"The filter is invalid. It must have one of the six states, at most {MaxPageSize} IDs, and no empty text.");
         }
 
-        var known = (await ListNamesAsync().ConfigureAwait(false))
-            .Where(name => (name.Kind == BackgroundSummaryKind.Limit) == filter.IsLimit)
-            .Select(name => name.Name)
-            .ToList();
-        if (!known.Contains(filter.Name) && (filter.IsLimit || filter.Name is not (LimitStatus.Service or ScheduledRuns.Service)))
-        {
-            var what = filter.IsLimit ? "limit" : "service or workflow with background work";
-            throw WorkErrors.CreateUnknownName(
-                $"There is no {what} named '{filter.Name}'. The names are: {string.Join(", ", known.DefaultIfEmpty("none"))}.");
-        }
+        await ThrowIfUnknownAsync(filter.Name, filter.IsLimit).ConfigureAwait(false);
     }
 }

@@ -5,7 +5,7 @@ using Mesh.Workflows;
 
 namespace Mesh.Administration;
 
-/// <summary>Waiting work as text, which the dashboard and <c>pbm</c> show alike.</summary>
+/// <summary>Waiting work as text, for <c>pbm state backlog</c>.</summary>
 /// <param name="Title">The heading.</param>
 /// <param name="Columns">The headings of the columns. The first column has the service, and the other columns have figures.</param>
 /// <param name="Rows">One row for each service.</param>
@@ -33,7 +33,7 @@ internal sealed record BacklogTable(string Title, ImmutableArray<string> Columns
                 [.. serviceRows]),
             new(
                 "Backlog of workflows",
-                ["Workflow", "Scheduled", "Queued for a worker", "Oldest", "Queued for a limit", "Oldest", "Running"],
+                ["Workflow", "Scheduled or waiting", "Queued for a worker", "Oldest", "Queued for a limit", "Oldest", "Running"],
                 [.. workflowRows]),
         ];
         return [.. tables.Where(table => !table.Rows.IsEmpty)];

@@ -19,6 +19,20 @@ internal sealed class JobCanceler(
     /// <summary>Returns false if the job is unknown, or has ended.</summary>
     public Task<bool> CancelAsync(DurableKey key, CancellationToken cancellationToken) => CancelAsync(key, authorize: null, cancellationToken);
 
+    /// <summary>Returns the numbers of the jobs that an ID has now. A later job with that ID has another number.</summary>
+    public async Task<long[]> ListNumbersAsync(string service, string id) =>
+        [.. (await ListJobsAsync(new(service, id)).ConfigureAwait(false)).Select(job => job.Seq)];
+
+    /// <summary>Runs a check for the number of each job that the ID has. The check throws to refuse.</summary>
+    public Task<bool> CancelAsync(string service, string id, Action<long> check, CancellationToken cancellationToken) => CancelAsync(
+        new(service, id),
+        job =>
+        {
+            check(job.Seq);
+            return Task.CompletedTask;
+        },
+        cancellationToken);
+
     /// <summary>Runs a check for each job that the ID has, which includes a replacement that waits. The check throws to refuse.</summary>
     public async Task<bool> CancelAsync(DurableKey key, Func<WorkRow, Task>? authorize, CancellationToken cancellationToken)
     {
@@ -29,7 +43,7 @@ internal sealed class JobCanceler(
             return false;
         }
 
-        long[] numbers = [.. (await ListJobsAsync(key).ConfigureAwait(false)).Select(job => job.Seq)];
+        var numbers = await ListNumbersAsync(key.Service, key.Key).ConfigureAwait(false);
         await foreach (var job in store.ReadRowsAsync(authorize is null ? [] : numbers).SelectMany(page => page).ConfigureAwait(false))
         {
             await authorize!(job).ConfigureAwait(false);

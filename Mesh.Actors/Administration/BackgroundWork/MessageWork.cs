@@ -134,8 +134,7 @@ internal sealed class MessageWork(WorkStore store, IMeshState state, PauseContro
             FailedAttempts = message.Failures,
             Since = own switch { BackgroundState.Queued => message.FindQueueTime(now), BackgroundState.Running => null, _ => error?.FailedAt },
 
-            // A deletion by age must not reach delayed work, which it has never selected.
-            CreatedAt = message.IsDelayed ? null : message.FindSendTime(now),
+            CreatedAt = message.FindSendTime(now),
             DueAt = own is BackgroundState.Retrying or BackgroundState.Scheduled ? message.Due : null,
             WaitsFor = own == BackgroundState.Queued ? "its key or a worker" : null,
             Error = error,

@@ -45,12 +45,14 @@ internal sealed class PauseControl(StoreConnection connection, NodeContext node,
             By = GetAuthor(by),
             Reason = Shorten(reason),
         };
-        var (change, answers, _) = await ChangeAsync(action, target, table => table.With(pause), cancellationToken).ConfigureAwait(false);
+        var (change, answers, _) = await ChangeAsync(action, target, AddPause, cancellationToken).ConfigureAwait(false);
         var timed = answers.SelectMany(answer => answer.WorkflowsWithTimeout).Distinct().Order(StringComparer.Ordinal);
         return change with
         {
             Warnings = [.. timed.Where(IsHeld).Select(WarnOfTimeout)],
         };
+
+        PauseTable AddPause(PauseTable table) => table.With(pause with { Reason = pause.Reason ?? table.Find(target, now)?.Reason });
 
         bool IsHeld(string workflow) => target.Kind == PauseTargetKind.Limit || target == PauseTarget.Workflow(workflow);
     }

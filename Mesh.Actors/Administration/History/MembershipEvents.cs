@@ -9,13 +9,15 @@ internal sealed class MembershipEvents
 {
     private readonly Dictionary<NodeIdentity, TimeSpan> _unreachable = [];
     private Dictionary<NodeIdentity, MeshMember> _members = [];
+    private bool _isMember;
 
     /// <summary>Returns the events of a view; none for a node's first view, which shows the initial state.</summary>
     /// <param name="view">The view.</param>
     /// <param name="now">The current time, on a monotonic clock.</param>
     public IReadOnlyList<ObservedEvent> Update(MeshView view, TimeSpan now)
     {
-        var before = _members;
+        var (before, wasMember) = (_members, _isMember);
+        _isMember = view.Self is { Status: not (MemberStatus.Joining or MemberStatus.WeaklyUp) };
         _members = view.Members.ToDictionary(member => member.Identity);
         if (before.Count == 0)
         {
@@ -34,7 +36,8 @@ internal sealed class MembershipEvents
             _unreachable.Remove(identity);
         }
 
-        return events;
+        // A joining node learns of members that joined long ago.
+        return wasMember ? events : events.FindAll(observed => observed.Subject == view.Self?.Name);
     }
 
     private IEnumerable<ObservedEvent> OfMember(NodeIdentity identity, MeshMember? before, MeshMember now, TimeSpan moment)

@@ -32,6 +32,9 @@ internal sealed class NodeHistory(TimeProvider clock)
     /// <summary>The peers that this node suspects, and since when on the monotonic clock.</summary>
     public ImmutableDictionary<string, TimeSpan> Suspects => Volatile.Read(ref _suspects);
 
+    /// <summary>The members that were recently removed. Only the history's actor sets them.</summary>
+    public DepartedMembers Departed { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } = DepartedMembers.None;
+
     /// <summary>How long this node's work was held up when it last raised its detection thresholds.</summary>
     public TimeSpan Starved
     {

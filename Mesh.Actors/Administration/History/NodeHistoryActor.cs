@@ -103,6 +103,7 @@ internal sealed class NodeHistoryActor : ReceiveActor, IWithTimers
     private void OnView(MeshView view)
     {
         _view = view;
+        _history.Departed = _history.Departed.Update(CurrentPeers.OnePerName(view.Members), Now);
         _history.Record(_membership.Update(view, Now));
         if (!(Now - _ringsComparedAt < Interval))
         {
@@ -115,9 +116,9 @@ internal sealed class NodeHistoryActor : ReceiveActor, IWithTimers
     /// <summary>Runs at most once a second, so that many nodes that join together are reported as one change.</summary>
     private void RecordRingChanges()
     {
-        if (_view.Self is not { Status: not (MemberStatus.Exiting or MemberStatus.Down) })
+        if (_view.Self is not { Status: MemberStatus.Up or MemberStatus.Leaving })
         {
-            return; // the rings that a leaving node sees mean nothing to others
+            return; // the rings that a joining or exiting node sees mean nothing to others
         }
 
         _ringsComparedAt = Now;
@@ -138,7 +139,10 @@ internal sealed class NodeHistoryActor : ReceiveActor, IWithTimers
     private void OnSuspicion(SuspicionChanged changed)
     {
         _history.SetSuspect(changed.Node, changed.Suspicion.IsSuspect);
-        _history.Record(EventText.Of(changed));
+        if (!_view.Members.Any(member => member.Name == changed.Node && DepartedMembers.IsLeaving(member)))
+        {
+            _history.Record(EventText.Of(changed));
+        }
     }
 
     private void OnDoubt(LocalHealthChanged changed)

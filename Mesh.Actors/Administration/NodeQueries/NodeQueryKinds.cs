@@ -33,7 +33,10 @@ internal static class NodeQueryKinds
     public static NodeQueryKind<CancelJobQuery, Nothing> CancelJob { get; } = new("cancel-job-1", TimeSpan.FromSeconds(1));
 
     /// <summary>Returns or stops an action that an operator has begun in the node's dashboard.</summary>
-    public static NodeQueryKind<DashboardActionQuery, DashboardActionAnswer> DashboardAction { get; } = new("dashboard-action-1", DefaultTimeout);
+    public static NodeQueryKind<DashboardActionQuery, DashboardNotice> DashboardAction { get; } = new("dashboard-action-2", DefaultTimeout);
+
+    /// <summary>Returns the one action that may carry out a form which the node's dashboard has issued.</summary>
+    public static NodeQueryKind<DashboardFormClaim, DashboardFormClaim> DashboardForm { get; } = new("dashboard-form-1", DefaultTimeout);
 
     /// <summary>Returns the methods of a typed service.</summary>
     public static NodeQueryKind<MethodsQuery, MethodsAnswer> Methods { get; } = new("methods-1", DefaultTimeout);

@@ -36,6 +36,6 @@ internal sealed record ClusterSnapshot(
     /// <summary>The topics that the node knows.</summary>
     public ImmutableArray<TopicSnapshot> Topics { get; init; } = [];
 
-    /// <summary>The work that waits in the store.</summary>
-    public ImmutableArray<BacklogTable> Backlog { get; init; } = [];
+    /// <summary>See <see cref="MeshState.ListObstacles"/>.</summary>
+    public ImmutableArray<string> Obstacles { get; init; } = [];
 }

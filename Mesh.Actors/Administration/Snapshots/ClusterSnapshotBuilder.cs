@@ -20,7 +20,6 @@ internal sealed class ClusterSnapshotBuilder
     private readonly TrafficTimeline _traffic = new();
     private readonly NodeEventTable _events = new();
     private readonly PhiHistory _phis = new();
-    private readonly DepartedMembers _departed = new();
     private long _number;
 
     /// <summary>Creates the next query to a node.</summary>
@@ -71,7 +70,7 @@ internal sealed class ClusterSnapshotBuilder
     public ClusterSnapshot Build(SnapshotFacts facts)
     {
         var members = CurrentPeers.OnePerName(facts.View.Members);
-        var departed = _departed.Update(members, facts.Now).ToArray();
+        var departed = facts.Departed.List(members, facts.Now);
         Forget(members, facts.Node);
         var answers = LatestAnswers(facts.Now);
         var suspicions = new SuspicionReports(facts, answers);
@@ -99,7 +98,7 @@ internal sealed class ClusterSnapshotBuilder
             Start = facts.Start,
             IsReplicaMode = facts.View.Self is { IsReplica: true },
             Topics = facts.Topics,
-            Backlog = facts.Backlog,
+            Obstacles = facts.Obstacles,
         };
 
         NodeSnapshot NodeOf(MeshMember member)
@@ -137,7 +136,10 @@ internal sealed class ClusterSnapshotBuilder
 
     private static NodeSnapshot Gone(MeshMember member, TimeSpan ago) => new(
         member.Name, member.Address.ToString(), "removed", NodeCondition.Removed, DepartedMembers.TextOf(member, ago),
-        member.Voter, member.Weight, member.AppVersion, 1, [], null, [], null, TimeSpan.Zero);
+        member.Voter, member.Weight, member.AppVersion, 1, [], null, [], null, TimeSpan.Zero)
+    {
+        HasLeft = DepartedMembers.IsLeaving(member),
+    };
 
     private ImmutableArray<ServiceSnapshot> Services(SnapshotFacts facts)
     {

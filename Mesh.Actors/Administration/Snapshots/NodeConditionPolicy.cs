@@ -32,11 +32,16 @@ internal static class NodeConditionPolicy
     {
         var isReportedByCutOff = facts.Accusers.Any(accuser => accuser.IsCutOff);
         var (status, lease) = (facts.Member.Status, facts.Self?.Lease);
+        if (status == MemberStatus.Exiting || (status == MemberStatus.Leaving && facts.Member.Reachable))
+        {
+            return NodeCondition.Draining; // its peers suspect it as soon as it closes its connections
+        }
+
         return status == MemberStatus.Down || (!facts.Member.Reachable && !isReportedByCutOff) ? NodeCondition.Unreachable
             : isAccused || (facts.CutOff is not null && lease is { Holds: true }) ? NodeCondition.Suspect
             : status == MemberStatus.Up && lease is { Holds: false } ? NodeCondition.NoLease
             : facts.Doubt > 1 ? NodeCondition.Starved
-            : facts.Draining || status is MemberStatus.Leaving or MemberStatus.Exiting ? NodeCondition.Draining
+            : facts.Draining ? NodeCondition.Draining
             : status is MemberStatus.Joining or MemberStatus.WeaklyUp ? NodeCondition.Joining
             : NodeCondition.Healthy;
     }

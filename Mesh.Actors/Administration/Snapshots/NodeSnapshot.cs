@@ -32,7 +32,11 @@ internal sealed record NodeSnapshot(
     double? Phi,
     ImmutableArray<double> Phis,
     NodeLoad? Load,
-    TimeSpan SilentFor);
+    TimeSpan SilentFor)
+{
+    /// <summary>Whether the node was removed after a graceful shutdown.</summary>
+    public bool HasLeft { get; init; }
+}
 
 /// <summary>Condition of a node, the worst that is known; ordered from best to worst.</summary>
 internal enum NodeCondition

@@ -35,8 +35,11 @@ internal sealed record SnapshotFacts(
     /// <summary>The topics that it knows.</summary>
     public ImmutableArray<TopicSnapshot> Topics { get; init; } = [];
 
-    /// <summary>The work that waits in the store.</summary>
-    public ImmutableArray<BacklogTable> Backlog { get; init; } = [];
+    /// <summary>See <see cref="MeshState.ListObstacles"/>.</summary>
+    public ImmutableArray<string> Obstacles { get; init; } = [];
+
+    /// <summary>The members that were recently removed.</summary>
+    public DepartedMembers Departed { get; init; } = DepartedMembers.None;
 
     public static SnapshotFacts Of(ManagedNode node)
     {
@@ -54,7 +57,11 @@ internal sealed record SnapshotFacts(
             node.History.Suspects,
             new(state.Doubt, node.History.Starved, state.IsDraining, node.Plane.Leases.Own.StateAt(now)),
             [.. view.Services.Values.OrderBy(service => service.Name, StringComparer.Ordinal).Select(service => ServiceOf(state, service))],
-            state.Alarms);
+            state.Alarms)
+        {
+            Obstacles = state.ListObstacles(),
+            Departed = node.History.Departed,
+        };
     }
 
     private static ServiceSnapshot ServiceOf(MeshState state, ServiceView service)

@@ -12,18 +12,11 @@ internal static class SnapshotRegistration
         services.AddSingleton<IClusterSnapshotSource>(provider =>
         {
             var node = provider.GetRequiredService<ManagedNode>();
-            var (store, counts) = (provider.GetRequiredService<WorkStore>(), provider.GetRequiredService<WorkCountCache>());
             return new ClusterSnapshotSource(
                 node.Context.Name,
                 provider.GetRequiredService<INodeQueryClient>(),
                 node.History,
-                () => SnapshotFacts.Of(node) with
-                {
-                    Topics = TopicSnapshot.Of(provider.GetRequiredService<NodeTopics>()),
-                    Backlog = store.IsOpen
-                        ? BacklogTable.Create(counts.Services.Peek().Value ?? [], counts.Workflows.Peek().Value?.Backlogs.AsEnumerable() ?? [])
-                        : [],
-                },
+                () => SnapshotFacts.Of(node) with { Topics = TopicSnapshot.Of(provider.GetRequiredService<NodeTopics>()) },
                 provider.GetRequiredService<TimeProvider>(),
                 provider.GetRequiredService<ILoggerFactory>().CreateLogger("Mesh"));
         });

@@ -1,9 +1,10 @@
 using System.Text;
+using System.Text.RegularExpressions;
 
 namespace Mesh.Administration;
 
 /// <summary>Shortens stored JSON for a page. Text that was shortened ends with an ellipsis.</summary>
-internal static class Excerpts
+internal static partial class Excerpts
 {
     private const int MaxPreviewCharacters = 200;
     private const int MaxValueCharacters = 1_000;
@@ -26,6 +27,12 @@ internal static class Excerpts
         var text = json.Length <= MaxIndentedBytes ? string.Join('\n', StoredJson.Lines(json)) : Encoding.UTF8.GetString(json);
         return (Shorten(text, MaxDocumentCharacters), text.Length > MaxDocumentCharacters);
     }
+
+    /// <summary>Replaces the escape sequences of JSON, which may have been shortened, with their characters.</summary>
+    public static string Unescape(string json) => EscapeSequence().Replace(json, match => Regex.Unescape(match.Value));
+
+    [GeneratedRegex("""\\(u[0-9a-fA-F]{4}|["\\/bfnrt])""")]
+    private static partial Regex EscapeSequence();
 
     private static string ToOneLine(ReadOnlySpan<byte> json, int maxCharacters) => Shorten(StoredJson.OneLine(json), maxCharacters);
 

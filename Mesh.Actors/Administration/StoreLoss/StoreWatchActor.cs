@@ -16,7 +16,7 @@ namespace Mesh.Administration;
 /// </summary>
 internal sealed class StoreWatchActor : ReceiveActor, IWithTimers
 {
-    private const string AlarmKind = "store-lost";
+    internal const string AlarmKind = "store-lost";
 
     /// <summary>The time limit of a check. It is longer than one connection attempt, because several hosts may have to be tried.</summary>
     private static readonly TimeSpan CheckTimeout = TimeSpan.FromSeconds(6);

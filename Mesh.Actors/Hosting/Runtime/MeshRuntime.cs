@@ -146,6 +146,8 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
                 .Append(NodeQueryHandler.Handler.Of(NodeQueryKinds.EndedJobs, (_, _) => provider.GetRequiredService<JobCounts>().GetHistory()))
                 .Append(NodeQueryHandler.Handler.Of(
                     NodeQueryKinds.DashboardAction, (query, _) => provider.GetRequiredService<DashboardActions>().Answer(query)))
+                .Append(NodeQueryHandler.Handler.Of(
+                    NodeQueryKinds.DashboardForm, (claim, _) => provider.GetRequiredService<DashboardActions>().Claim(claim)))
                 .Append(NodeQueryHandler.Handler.Of(NodeQueryKinds.Pauses, (_, _) => ConfirmPauses()))
                 .Append(NodeQueryHandler.Handler.Of(
                     NodeQueryKinds.CancelJob, (query, _) => provider.GetRequiredService<JobCanceler>().Signal(query)))

@@ -33,6 +33,12 @@ internal static class RouteExplainer
         {
             Then = [.. order.Skip(2)],
             Reads = key is null or ['$', ..] ? null : routes.DescribeReads(position),
+            Obstacle = first.Rule switch
+            {
+                RouteRule.AwaitsOwner => $"Requests for the keys of {chosen} wait and can time out, because that node is suspect.",
+                RouteRule.AllSuspect => "Requests can fail, because every node of the service is suspect, draining or ejected.",
+                _ => null,
+            },
         };
     }
 

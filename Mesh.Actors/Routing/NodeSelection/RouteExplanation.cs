@@ -43,6 +43,9 @@ public sealed record RouteExplanation(
     /// key, or if <see cref="Configuration.RowReads"/> does not apply to the service.
     /// </summary>
     public string? Reads { get; init; }
+
+    /// <summary>Why the request would get no answer now, as a sentence; null if nothing is known to prevent an answer.</summary>
+    internal string? Obstacle { get; init; }
 }
 
 /// <summary>One node on a preference list.</summary>

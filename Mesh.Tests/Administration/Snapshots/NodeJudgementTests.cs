@@ -166,13 +166,13 @@ public sealed class NodeJudgementTests
     [Fact]
     public void ANodeThatIsNoMemberAnyMoreIsShownForAMinute()
     {
-        Of(Facts.Of("node1"));
         var two = Facts.Three()[..2];
+        var departed = DepartedMembers.None.Update([.. Facts.Three()], Facts.Now).Update([.. two], Facts.Now);
 
-        var gone = Node(Of(Facts.Of("node1", two)), 3);
+        var gone = Node(Of(Facts.Of("node1", two) with { Departed = departed }), 3);
         Assert.Equal((NodeCondition.Removed, "removed", "The node was marked as down 0 s ago."), (gone.State, gone.Status, gone.Why));
 
-        var later = Facts.Of("node1", two) with { Now = Facts.Now + TimeSpan.FromSeconds(61) };
+        var later = Facts.Of("node1", two) with { Now = Facts.Now + TimeSpan.FromSeconds(61), Departed = departed };
         Assert.Equal(2, Of(later).Nodes.Length);
     }
 

@@ -40,7 +40,7 @@ internal interface IWorkflowOperations
     /// <summary>Lets a blocked instance try again. Returns its status afterward.</summary>
     Task<WorkflowStatus<JsonElement?>> ResumeAsync(string service, string key, CancellationToken cancellationToken);
 
-    /// <summary>Cancels the token of the workflow's method. Returns the status afterward.</summary>
+    /// <summary>Cancels the token of the workflow's method. Returns the status afterward. Refuses an instance that has ended.</summary>
     Task<WorkflowStatus<JsonElement?>> CancelAsync(string service, string key, CancellationToken cancellationToken);
 
     /// <summary>Ends an instance without running its code. Returns its status afterward.</summary>
@@ -48,6 +48,9 @@ internal interface IWorkflowOperations
 
     /// <summary>Continues a failed instance from its failed operations. Returns its status afterward.</summary>
     Task<WorkflowStatus<JsonElement?>> RetryAsync(string service, string key, CancellationToken cancellationToken);
+
+    /// <summary>Returns whether <see cref="RetryAsync"/> would continue the instance.</summary>
+    Task<bool> CanRetryAsync(string service, string key, CancellationToken cancellationToken);
 
     /// <summary>Returns the counts of a limit, with up to a number of its holders and as many of its waiters.</summary>
     Task<LimitStatus> GetLimitAsync(string name, int count, CancellationToken cancellationToken);

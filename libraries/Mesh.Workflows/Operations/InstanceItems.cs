@@ -45,6 +45,7 @@ internal static class InstanceItems
             },
             Run = instance.Id,
             HasBegun = InstanceStates.HasBegun(instance),
+            IsCancellationRequested = instance is { IsActive: true, CancelledAt: not null },
             IsBlocked = instance.Phase == WorkflowPhase.Blocked,
             Partition = open?.Slot?.Partition,
         };

@@ -83,14 +83,31 @@ internal sealed class WorkflowOperations(
     public Task<WorkflowStatus<JsonElement?>> ResumeAsync(string service, string key, CancellationToken cancellationToken) =>
         CallAsync<WorkflowStatus<JsonElement?>>(service, key, "$resume", new { }, isReadOnly: false, cancellationToken);
 
-    public Task<WorkflowStatus<JsonElement?>> CancelAsync(string service, string key, CancellationToken cancellationToken) =>
-        CallAsync<WorkflowStatus<JsonElement?>>(service, key, "$cancel", new { }, isReadOnly: false, cancellationToken);
+    /// <remarks>For a caller, the cancellation of an instance that has ended succeeds. An operator must learn that it had no effect.</remarks>
+    public async Task<WorkflowStatus<JsonElement?>> CancelAsync(string service, string key, CancellationToken cancellationToken)
+    {
+        var status = await GetStatusAsync(service, key, cancellationToken).ConfigureAwait(false);
+        if (status.EndedAt is null)
+        {
+            status = await CallAsync<WorkflowStatus<JsonElement?>>(service, key, "$cancel", new { }, isReadOnly: false, cancellationToken)
+                .ConfigureAwait(false);
+            if (status.EndedAt is null || status.IsCancellationRequested)
+            {
+                return status;
+            }
+        }
+
+        throw MeshException.Refused("already-ended", $"The workflow instance {NameSyntax.DescribeKey(service, key)} has ended: it is {status.Phase}.");
+    }
 
     public Task<WorkflowStatus<JsonElement?>> TerminateAsync(string service, string key, string? reason, CancellationToken cancellationToken) =>
         CallAsync<WorkflowStatus<JsonElement?>>(service, key, "$terminate", new { reason }, isReadOnly: false, cancellationToken);
 
     public Task<WorkflowStatus<JsonElement?>> RetryAsync(string service, string key, CancellationToken cancellationToken) =>
         CallAsync<WorkflowStatus<JsonElement?>>(service, key, "$retry", new { }, isReadOnly: false, cancellationToken);
+
+    public Task<bool> CanRetryAsync(string service, string key, CancellationToken cancellationToken) =>
+        CallAsync<bool>(service, key, "$canRetry", new { }, isReadOnly: false, cancellationToken);
 
     /// <inheritdoc cref="IWorkflowSystem.RetryStepsAsync"/>
     public Task<WorkflowStatus<JsonElement?>> RetryStepsAsync(string service, string key, CancellationToken cancellationToken) =>

@@ -54,6 +54,9 @@ internal interface IWorkflowSystem
 
     ValueTask<WorkflowStatus<JsonElement?>> RetryAsync();
 
+    /// <summary>Returns whether <see cref="RetryAsync"/> would continue the instance. It changes nothing.</summary>
+    ValueTask<bool> CanRetryAsync();
+
     /// <summary>Ends the pause of each step that waits for its next attempt.</summary>
     ValueTask<WorkflowStatus<JsonElement?>> RetryStepsAsync();
 

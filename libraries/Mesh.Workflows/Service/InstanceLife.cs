@@ -179,6 +179,8 @@ internal readonly struct InstanceLife(WorkflowEngine engine, string key, Instanc
         return store.Instance.Phase == WorkflowPhase.NotStarted ? default : Starts.DeleteInstanceAsync();
     }
 
+    public async ValueTask<bool> CanRetryAsync() => store.Instance.HasFailed && await IsRetryableAsync(store.Instance).ConfigureAwait(false);
+
     public async ValueTask<Instance> RetryAsync()
     {
         var instance = store.Instance;

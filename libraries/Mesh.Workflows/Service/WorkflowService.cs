@@ -154,6 +154,8 @@ internal class WorkflowService<TContract, TInput, TResult, TState> : IWorkflow<T
     async ValueTask<WorkflowStatus<JsonElement?>> IWorkflowSystem.RetryStepsAsync() =>
         ShowToOperator(await Life.RetryStepsAsync().ConfigureAwait(false));
 
+    ValueTask<bool> IWorkflowSystem.CanRetryAsync() => Life.CanRetryAsync();
+
     ValueTask<bool> IWorkflowSystem.EndSleepAsync(string run) => Life.EndSleepAsync(run);
 
     ValueTask<bool> IWorkflowSystem.DiscardAsync(string run, string state) => Life.DiscardAsync(run, state);

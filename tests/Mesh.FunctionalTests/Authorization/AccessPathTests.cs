@@ -122,7 +122,9 @@ public sealed class AccessPathTests(SecuredApp app)
                 await operations.GetHistoryAsync("job", user.Key, after: 0, limit: 1, default);
                 await operations.ResumeAsync("job", user.Key, default);
                 await operations.TerminateAsync("job", user.Key, reason: null, default);
-                await operations.CancelAsync("job", user.Key, default);
+                Assert.Equal(
+                    "already-ended", (await Assert.ThrowsAsync<MeshException>(() => operations.CancelAsync("job", user.Key, default))).Code);
+                Assert.False(await operations.CanRetryAsync("job", user.Key, default));
                 await operations.ListRetryingAsync("job", user.Key, limit: 1, continuationToken: null, default);
                 Assert.Equal(
                     "not-retryable", (await Assert.ThrowsAsync<MeshException>(() => operations.RetryAsync("job", user.Key, default))).Code);
@@ -132,7 +134,7 @@ public sealed class AccessPathTests(SecuredApp app)
             "IWorkflowOperations.ListAsync", "IWorkflowOperations.CountAsync", "IWorkflowOperations.GetStatusAsync",
             "IWorkflowOperations.GetHistoryAsync", "IWorkflowOperations.ResumeAsync", "IWorkflowOperations.TerminateAsync",
             "IWorkflowOperations.CancelAsync", "IWorkflowOperations.ListRetryingAsync", "IWorkflowOperations.RetryAsync",
-            "IWorkflowOperations.GetLimitAsync"),
+            "IWorkflowOperations.GetLimitAsync", "IWorkflowOperations.CanRetryAsync"),
     };
 
     public static TheoryData<string> PathNames => [.. Paths.Keys];

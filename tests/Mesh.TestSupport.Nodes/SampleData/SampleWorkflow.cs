@@ -28,6 +28,12 @@ internal sealed class SampleWorkflow : IWorkflowDefinition<DeliveryOrder, string
     /// <summary>Waits for two payments, and only polls the first.</summary>
     public const string Forgetful = "forgetful";
 
+    /// <summary>Waits for the payment even after a cancellation.</summary>
+    public const string Patient = "patient";
+
+    /// <summary>Fails, and no step is the cause.</summary>
+    public const string Forbidden = "forbidden";
+
     /// <summary>The message of the workflow's exceptions, which only operators may see.</summary>
     public const string Secret = "password <img src=x> rejected";
 
@@ -43,7 +49,7 @@ internal sealed class SampleWorkflow : IWorkflowDefinition<DeliveryOrder, string
         return delivery;
 
         static bool IsSettled(WorkflowStatus<string> status) =>
-            status.Phase == WorkflowPhase.Blocked || status.Open.Any(open => open.Kind == WorkflowOperationKind.Receive || open.FailedAttempts > 0);
+            status.Phase != WorkflowPhase.Running || status.Open.Any(open => open.Kind == WorkflowOperationKind.Receive || open.FailedAttempts > 0);
     }
 
     public async Task<string> RunAsync(IWorkflowContext context, DeliveryOrder input, CancellationToken cancellationToken)
@@ -57,6 +63,11 @@ internal sealed class SampleWorkflow : IWorkflowDefinition<DeliveryOrder, string
         if (input.Item == Buggy)
         {
             throw new InvalidOperationException(Secret);
+        }
+
+        if (input.Item == Forbidden)
+        {
+            throw MeshException.Refused("forbidden-item", "The item cannot be delivered.");
         }
 
         if (input.Item == Troubled)
@@ -74,7 +85,7 @@ internal sealed class SampleWorkflow : IWorkflowDefinition<DeliveryOrder, string
             return $"{box} for {rest.Cents}, {deposit.Status}";
         }
 
-        var payment = await context.ReceiveAsync<DeliveryPayment>("payment", cancellationToken);
+        var payment = await context.ReceiveAsync<DeliveryPayment>("payment", input.Item == Patient ? CancellationToken.None : cancellationToken);
         return $"{box} for {payment.Cents}";
     }
 }

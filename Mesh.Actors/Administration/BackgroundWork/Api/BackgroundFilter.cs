@@ -1,3 +1,4 @@
+using Mesh.Administration;
 using Mesh.Storage;
 
 namespace Mesh;
@@ -41,6 +42,7 @@ public sealed record BackgroundFilter
     public IReadOnlyList<string>? Ids { get; init; }
 
     /// <summary>Gets a text that <see cref="BackgroundItem.Arguments"/> must contain, with the same case. Null means all items.</summary>
+    /// <remarks>The text also matches characters that JSON has escaped, such as quotes and emojis.</remarks>
     public string? ArgumentText { get; init; }
 
     /// <summary>Gets the only partition. It selects instances that wait for a limit, or have its slot and wait for a worker.</summary>
@@ -68,8 +70,8 @@ public sealed record BackgroundFilter
     /// <summary>The names that messages have for the C# method that <see cref="Method"/> names; null until they are resolved.</summary>
     internal IReadOnlyList<string>? MethodAliases { get; init; }
 
-    /// <summary>Whether a condition needs what only the store knows of running work.</summary>
-    internal bool NeedsStoredDetails => (ArgumentText ?? ErrorText ?? ErrorGroup) is not null || (CreatedFrom ?? CreatedBefore) is not null;
+    /// <summary>Selects only the items that an operator has confirmed; null for all items.</summary>
+    internal Func<BackgroundItem, bool>? IsConfirmed { get; init; }
 
     internal TextRange Keys => Key is null ? TextRange.WithPrefix(KeyPrefix ?? "") : TextRange.Only(Key);
 
@@ -85,11 +87,12 @@ public sealed record BackgroundFilter
         && (Key is null || item.Key == Key)
         && (KeyPrefix is null || item.Key.StartsWith(KeyPrefix, StringComparison.Ordinal))
         && (Method is null || item.Method == Method || HasMethodAlias(item))
-        && (ArgumentText is null || item.Arguments?.Contains(ArgumentText, StringComparison.Ordinal) == true)
+        && (ArgumentText is null || HasArgumentText(item.Arguments ?? ""))
         && (Partition is null || item.Partition == Partition)
         && (CreatedFrom is null || item.CreatedAt >= CreatedFrom)
         && (CreatedBefore is null || item.CreatedAt < CreatedBefore)
         && (Ids is null || Ids.Contains(item.Id))
+        && (IsConfirmed is null || IsConfirmed(item))
         && (ErrorGroup is null || GetGroup(item) == ErrorGroup)
         && (ErrorText is null || HasErrorText(item.Error?.Summary) || HasErrorText(item.Error?.Details));
 
@@ -99,6 +102,9 @@ public sealed record BackgroundFilter
 
     private bool HasMethodAlias(BackgroundItem item) =>
         item.Kind is BackgroundItemKind.Job or BackgroundItemKind.Message && MethodAliases?.Contains(item.Method) == true;
+
+    private bool HasArgumentText(string json) =>
+        json.Contains(ArgumentText!, StringComparison.Ordinal) || Excerpts.Unescape(json).Contains(ArgumentText!, StringComparison.Ordinal);
 
     private bool HasErrorText(string? text) => text?.Contains(ErrorText!, StringComparison.OrdinalIgnoreCase) == true;
 }

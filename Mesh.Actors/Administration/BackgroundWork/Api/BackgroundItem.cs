@@ -24,7 +24,7 @@ public sealed record BackgroundItem
     /// <summary>Gets the method of a job or message, the name of a reminder, or the step or wait of an instance. Null means none is known.</summary>
     public string? Method { get; init; }
 
-    /// <summary>Gets the first 1,000 characters of the arguments as JSON. The value is null for instances, and if <see cref="Node"/> is set.</summary>
+    /// <summary>Gets the first 1,000 characters of the arguments as JSON. The value is null for instances.</summary>
     public string? Arguments { get; init; }
 
     /// <summary>Gets the number of failed attempts. The value is zero for failed instances, and if <see cref="Node"/> is set.</summary>
@@ -34,8 +34,8 @@ public sealed record BackgroundItem
     public DateTimeOffset? Since { get; init; }
 
     /// <summary>
-    /// Gets the time at which a job was enqueued, a message was sent, or an instance was started. The value is null if <see cref="Node"/>
-    /// is set, for reminders, for a delayed job or message that is scheduled or has become due, and for a message whose ID has no time.
+    /// Gets the time at which a job was enqueued, a message was sent, or an instance was started. The value is null for running steps,
+    /// for reminders, and for a message whose ID has no time.
     /// </summary>
     public DateTimeOffset? CreatedAt { get; init; }
 
@@ -54,7 +54,7 @@ public sealed record BackgroundItem
     /// <summary>Gets the pause that keeps the item from beginning. Null means that no pause applies.</summary>
     public BackgroundPause? Pause { get; init; }
 
-    /// <summary>Gets the last error. The error stays while the item is retried. The value is null if <see cref="Node"/> is set.</summary>
+    /// <summary>Gets the last error. The error stays while the item is retried. The value is null for running steps.</summary>
     public BackgroundError? Error { get; init; }
 
     /// <summary>Gets the actions that the item accepts in its state.</summary>
@@ -76,6 +76,9 @@ public sealed record BackgroundItem
     internal string? Run { get; init; }
 
     internal bool IsBlocked { get; init; }
+
+    /// <summary>Whether an instance has been canceled, and has not ended yet.</summary>
+    internal bool IsCancellationRequested { get; init; }
 
     internal string? Partition { get; init; }
 }

@@ -52,9 +52,11 @@ internal static class WorkArguments
         CreatedBefore = ParseTime(arguments, "before"),
     };
 
-    /// <summary>Parses a time in ISO 8601, which is in UTC unless it has an offset. Returns null for any other text.</summary>
+    /// <summary>Parses a time in ISO 8601, or as the pages show it. It is in UTC unless it has an offset. Returns null for any other text.</summary>
     public static DateTimeOffset? TryParseTime(string text) =>
-        DateTimeOffset.TryParseExact(text.Replace(' ', 'T'), TimeFormats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
+        DateTimeOffset.TryParseExact(
+            text.Trim().Replace(" UTC", "", StringComparison.Ordinal).Replace(' ', 'T'), TimeFormats, CultureInfo.InvariantCulture,
+            DateTimeStyles.AssumeUniversal, out var time)
             ? time
             : null;
 

@@ -19,6 +19,7 @@ internal static class ClusterStatusCommand
     private static IEnumerable<string> ProblemsOf(IMeshState state) =>
     [
         .. state.Readiness.Faults.Select(fault => $"The node is not accepting requests: {fault}"),
+        .. (state as MeshState)?.ListObstacles() ?? [],
         .. state.Alarms.Select(alarm => alarm.Text),
     ];
 

@@ -37,6 +37,11 @@ internal static class ExplainCommand
         var agreement = RingAgreementText.Of(
             document.RingDigest, explanation.PreferenceList.Select(one => one.Node), document.Digests);
         var node = JsonSerializer.SerializeToNode(document, StateJson.RelaxedEscaping.RouteDocument)!;
+        if (explanation.Obstacle is { } obstacle)
+        {
+            node["problem"] = obstacle;
+        }
+
         var reasons = await ExplainWorkAsync(context, new(service, key));
         if (reasons.Count > 0)
         {

@@ -17,6 +17,7 @@ internal static class ExplanationText
         .. LabelledText.Parts("Request", $"{route.Service} / {route.Key}"),
         .. LabelledText.Parts("Routed to", route.Chosen),
         .. LabelledText.Parts("Because", route.Rule),
+        .. route.Obstacle is { } obstacle ? LabelledText.Parts("Problem", obstacle, Tone.Bad) : [],
         .. route.Reads is { } reads ? LabelledText.Parts("Reads", reads) : [],
         .. LabelledText.Parts("Fallback", Fallbacks(route)),
         .. LabelledText.Parts("Owner", route.Owner),

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Security.Claims;
 using Mesh.Administration;
 using Mesh.Gateway.Access;
@@ -18,8 +19,11 @@ internal sealed class DashboardAccess(GatewayAccess gateway, TokenStore tokens, 
     internal static readonly TimeSpan GrantLifetime = TimeSpan.FromMinutes(5);
 
     private const string ApplicationScheme = "mesh-application";
-    private const string Hash = "mesh-token-hash";
-    private const string Until = "mesh-until";
+    private const string SessionClaim = "mesh-session";
+
+    // A cookie only names its session, so a copy of the cookie ends with the session. SignInLimits bounds the number of sessions.
+    private readonly ConcurrentDictionary<string, (byte[] TokenHash, DateTimeOffset Until)> _sessions = new();
+    private long _lastSession;
 
     /// <summary>Whether users are not authenticated.</summary>
     internal bool IsOpen => gateway.IsOpen && policies is null;
@@ -41,16 +45,14 @@ internal sealed class DashboardAccess(GatewayAccess gateway, TokenStore tokens, 
     }
 
     /// <summary>
-    /// The caller whom a user's token currently identifies; null when the token is not valid any more, or the user signed in too long ago.
+    /// The caller whom a user's token currently identifies; null when the token is not valid any more, or the session has ended.
     /// </summary>
     internal Caller? CallerOf(ClaimsPrincipal user) =>
-        user.FindFirstValue(Hash) is { } hash
-        && long.TryParse(user.FindFirstValue(Until), out var until)
-        && clock.GetUtcNow().ToUnixTimeSeconds() < until
-            ? tokens.FindHash(Convert.FromHexString(hash))
+        _sessions.TryGetValue(user.FindFirstValue(SessionClaim) ?? "", out var session) && clock.GetUtcNow() < session.Until
+            ? tokens.FindHash(session.TokenHash)
             : null;
 
-    /// <summary>Creates the user that a cookie stores for a token, or returns why the token is rejected.</summary>
+    /// <summary>Begins a session for a token and returns the user that its cookie stores, or returns why the token is rejected.</summary>
     internal (ClaimsPrincipal? User, string? Fault) SignIn(string token, string scheme)
     {
         if (tokens.Find(token) is not { } caller)
@@ -65,10 +67,18 @@ internal sealed class DashboardAccess(GatewayAccess gateway, TokenStore tokens, 
                 + $"and the token of {caller.Name} has neither.");
         }
 
-        var until = (clock.GetUtcNow() + SessionLifetime).ToUnixTimeSeconds();
-        return (new(new ClaimsIdentity(
-            [new(Hash, Convert.ToHexString(TokenStore.HashOf(token).AsSpan())), new(Until, $"{until}")], scheme)), null);
+        var (id, now) = ($"{Interlocked.Increment(ref _lastSession)}", clock.GetUtcNow());
+        foreach (var expired in _sessions.Where(session => session.Value.Until <= now))
+        {
+            _sessions.TryRemove(expired);
+        }
+
+        _sessions[id] = ([.. TokenStore.HashOf(token)], now + SessionLifetime);
+        return (new(new ClaimsIdentity([new(SessionClaim, id)], scheme)), null);
     }
+
+    /// <summary>Ends the session of a user, for all cookies and live pages that have it.</summary>
+    internal void SignOut(ClaimsPrincipal user) => _sessions.TryRemove(user.FindFirstValue(SessionClaim) ?? "", out _);
 
     /// <summary>Creates the dashboard's user for a user of the application; null if no claim identifies that user.</summary>
     internal ClaimsPrincipal? CreateApplicationUser(PolicyDecision decision)

@@ -27,7 +27,7 @@ internal static class OperatorPage
             await ShowErrorAsync(context, "Access denied", new(StatusCodes.Status403Forbidden, "forbidden", access.IsOpen
                 ? "This page shows stored data, which is not available with mesh.gateway.anonymous = on, or without a token outside "
                     + "development. Use pbm, or configure tokens and sign in with a token that has the scope mesh.operator."
-                : $"This page shows stored data. To see it, {access.Of(context.User).OperatorHint}."));
+                : $"This page is for operators. To see it, {access.Of(context.User).OperatorHint}."));
             return;
         }
 
@@ -57,6 +57,13 @@ internal static class OperatorPage
     /// <summary>Renders a page that has only a title and an error.</summary>
     internal static Task ShowErrorAsync(HttpContext context, string title, PageError error) =>
         RenderAsync<OperatorLayout>(context, error, new() { ["Title"] = title });
+
+    /// <summary>Leads to a page, which the browser can then reload without sending a form again.</summary>
+    internal static void Redirect(HttpContext context, string url)
+    {
+        context.Response.StatusCode = StatusCodes.Status303SeeOther;
+        context.Response.Headers.Location = url;
+    }
 
     /// <summary>Renders a page. The caller must have checked the user.</summary>
     internal static Task RenderAsync<TPage>(HttpContext context, PageError? error, Dictionary<string, object?> parameters)

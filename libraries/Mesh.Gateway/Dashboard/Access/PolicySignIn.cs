@@ -1,4 +1,5 @@
 using Mesh.Gateway.Access;
+using Mesh.Gateway.Dashboard.Hosting;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Http.Features;
 
@@ -54,8 +55,22 @@ internal sealed class PolicySignIn(DashboardPolicies policies, DashboardAccess a
             return host.Response;
         });
         var isRedirect = response.StatusCode is >= 300 and < 400;
-        if (response.HasStarted || (isRedirect && SessionEvents.IsPage(context.Request)))
+        if (response.HasStarted)
         {
+            return;
+        }
+
+        if (isRedirect && SessionEvents.IsPage(context.Request))
+        {
+            // The content security policy of the previous page would block a form's redirect to an identity provider.
+            if (decision.Result.Challenged && context.Request.Headers["Sec-Fetch-Site"] == "same-origin"
+                && response.Headers.Remove("Location", out var login))
+            {
+                response.Headers["Refresh"] = $"0; url={login}";
+                var ended = new PageError(StatusCodes.Status401Unauthorized, "signed-out", "Your session has ended.");
+                await ShowAsync(context, "Sign in", ended with { WayOn = ("Sign in", $"{login}") });
+            }
+
             return;
         }
 
@@ -64,12 +79,20 @@ internal sealed class PolicySignIn(DashboardPolicies policies, DashboardAccess a
         response.Headers.Remove("Set-Cookie");
         await (decision.Result.Forbidden
             ? WriteAsync(context, StatusCodes.Status403Forbidden, "Access denied. Ask the application's administrator for a dashboard role.")
-            : WriteAsync(context, StatusCodes.Status401Unauthorized, "Sign in to the application, and open the dashboard again."));
+            : WriteAsync(context, StatusCodes.Status401Unauthorized, "Nothing was changed. Sign in to the application, and open the page again."));
     }
 
-    private static Task WriteAsync(HttpContext context, int status, string message)
+    private static async Task WriteAsync(HttpContext context, int status, string message)
     {
-        context.Response.StatusCode = status;
-        return context.Response.WriteAsync(message, context.RequestAborted);
+        var (form, _) = await AntiforgeryForm.ReadAsync(context);
+        var url = OperatorPaths.GetWayBack(context, form[AntiforgeryForm.Source].FirstOrDefault() ?? OperatorPaths.GetCurrentUrl(context));
+        var (title, code) = status == StatusCodes.Status403Forbidden ? ("Access denied", "forbidden") : ("Sign in", "signed-out");
+        await ShowAsync(context, title, new(status, code, message) { WayOn = ("Open the page again", url) });
+    }
+
+    private static Task ShowAsync(HttpContext context, string title, PageError error)
+    {
+        context.Response.Headers.ContentSecurityPolicy = PageHeaders.Policy;
+        return OperatorPage.ShowErrorAsync(context, title, error);
     }
 }

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Authentication.Cookies;
 namespace Mesh.Gateway.Dashboard.Access;
 
 /// <summary>
-/// Checks cookies against the current state of their tokens, and redirects pages, but no other requests, to the sign-in page.
+/// Checks cookies against their sessions and tokens. Redirects pages to the sign-in page, and answers other requests with that page.
 /// </summary>
 internal sealed class SessionEvents : CookieAuthenticationEvents
 {
@@ -27,14 +27,14 @@ internal sealed class SessionEvents : CookieAuthenticationEvents
 
     /// <inheritdoc/>
     public override Task RedirectToLogin(Microsoft.AspNetCore.Authentication.RedirectContext<CookieAuthenticationOptions> context) =>
-        IsPage(context.Request) ? base.RedirectToLogin(context) : AnswerAsync(context.Response, StatusCodes.Status401Unauthorized);
+        IsPage(context.Request) ? base.RedirectToLogin(context) : SignInPages.RefuseFormAsync(context.HttpContext);
 
     /// <inheritdoc/>
     public override Task RedirectToAccessDenied(Microsoft.AspNetCore.Authentication.RedirectContext<CookieAuthenticationOptions> context)
     {
         if (!IsPage(context.Request))
         {
-            return AnswerAsync(context.Response, StatusCodes.Status403Forbidden);
+            return SignInPages.RefuseFormAsync(context.HttpContext);
         }
 
         context.Response.Redirect(context.Request.PathBase + SignInPages.Path);
@@ -44,10 +44,4 @@ internal sealed class SessionEvents : CookieAuthenticationEvents
     /// <summary>Whether a sign-in can return to the request.</summary>
     internal static bool IsPage(HttpRequest request) =>
         HttpMethods.IsGet(request.Method) && (request.Path == "/" || OperatorPaths.All.Any(path => request.Path == path));
-
-    private static Task AnswerAsync(HttpResponse response, int status)
-    {
-        response.StatusCode = status;
-        return response.WriteAsync("Sign in first: GET /sign-in.");
-    }
 }

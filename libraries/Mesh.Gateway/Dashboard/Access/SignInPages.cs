@@ -1,8 +1,6 @@
 using System.Globalization;
-using System.Text;
 using Mesh.Gateway.Access;
 using Mesh.Gateway.Dashboard.Components;
-using Mesh.Gateway.Http;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.Cookies;
 using Microsoft.AspNetCore.Http.HttpResults;
@@ -28,12 +26,21 @@ internal static class SignInPages
         app.MapPost(OutPath, LeaveAsync).AllowAnonymous();
     }
 
+    /// <summary>Answers a form whose session has ended. The sign-in leads back to the page that had the form.</summary>
+    internal static async Task RefuseFormAsync(HttpContext context)
+    {
+        var (form, _) = await AntiforgeryForm.ReadAsync(context);
+        await AnswerAsync(
+            context, StatusCodes.Status401Unauthorized, "Your session has ended, so nothing was changed. Sign in, and send the form again.",
+            form[AntiforgeryForm.Source]);
+    }
+
+    /// <summary>A reader gets the form, to sign in as an operator.</summary>
     private static Task ShowAsync(HttpContext context)
     {
-        var access = context.RequestServices.GetRequiredService<DashboardAccess>();
-        if (access.Of(context.User).MayLook)
+        if (context.RequestServices.GetRequiredService<DashboardAccess>().IsOpen || Viewer.Of(context).MayDrain)
         {
-            context.Response.Redirect(RootPath.Of(context));
+            context.Response.Redirect(OperatorPaths.GetWayBack(context, context.Request.Query[To]));
             return Task.CompletedTask;
         }
 
@@ -42,8 +49,12 @@ internal static class SignInPages
 
     private static async Task EnterAsync(HttpContext context)
     {
-        if (await AntiforgeryForm.ValidateAndReadAsync(context) is not { } form)
+        var (form, isValid) = await AntiforgeryForm.ReadAsync(context);
+        if (!isValid)
         {
+            await AnswerAsync(
+                context, StatusCodes.Status400BadRequest,
+                "The form has expired. Enter the token again. Behind a load balancer, a sign-in with a token needs sticky sessions.", form[To]);
             return;
         }
 
@@ -55,7 +66,8 @@ internal static class SignInPages
         }
 
         const string Scheme = CookieAuthenticationDefaults.AuthenticationScheme;
-        var (user, fault) = context.RequestServices.GetRequiredService<DashboardAccess>().SignIn(form["token"].ToString().Trim(), Scheme);
+        var access = context.RequestServices.GetRequiredService<DashboardAccess>();
+        var (user, fault) = access.SignIn(form["token"].ToString().Trim(), Scheme);
         if (user is null)
         {
             GatewayAudit.Refused(context, fault!);
@@ -63,41 +75,33 @@ internal static class SignInPages
             return;
         }
 
+        access.SignOut(context.User);
         await context.SignInAsync(Scheme, user);
-        Go(context, WayBack(context, form[To]));
+        OperatorPage.Redirect(context, OperatorPaths.GetWayBack(context, form[To]));
     }
 
     private static async Task LeaveAsync(HttpContext context)
     {
-        if (await AntiforgeryForm.ValidateAndReadAsync(context) is not null)
+        var (form, isValid) = await AntiforgeryForm.ReadAsync(context);
+        var access = context.RequestServices.GetRequiredService<DashboardAccess>();
+        if (isValid)
         {
+            access.SignOut(context.User);
             await context.SignOutAsync();
-            Go(context, context.Request.PathBase + Path);
         }
-    }
+        else if (access.CallerOf(context.User) is not null)
+        {
+            await AntiforgeryForm.RefuseAsExpiredAsync(context, form);
+            return;
+        }
 
-    private static void Go(HttpContext context, string where)
-    {
-        context.Response.StatusCode = StatusCodes.Status303SeeOther;
-        context.Response.Headers.Location = where;
+        OperatorPage.Redirect(context, context.Request.PathBase + Path);
     }
-
-    /// <summary>Returns the address if it is within the dashboard, or else the dashboard's root: this prevents open redirects.</summary>
-    private static string WayBack(HttpContext context, string? to)
-    {
-        var root = RootPath.Of(context);
-        var path = to?.Split('?')[0];
-        var isPage = path == root || OperatorPaths.All.Any(page => path == root + page[1..]);
-        return isPage ? string.Concat(to!.EnumerateRunes().Select(Escape)) : root;
-    }
-
-    /// <summary>Leaves what a URL may have as it is. Kestrel throws on a header with anything else.</summary>
-    private static string Escape(Rune letter) => letter.Value is > ' ' and <= '~' ? $"{letter}" : Uri.EscapeDataString($"{letter}");
 
     private static Task AnswerAsync(HttpContext context, int status, string? fault, string? to)
     {
         var page = new RazorComponentResult<SignInPage>(
-            new Dictionary<string, object?> { ["Fault"] = fault, ["To"] = WayBack(context, to) })
+            new Dictionary<string, object?> { ["Fault"] = fault, ["To"] = OperatorPaths.GetWayBack(context, to) })
         {
             StatusCode = status,
             PreventStreamingRendering = true,

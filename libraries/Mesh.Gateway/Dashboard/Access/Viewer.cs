@@ -17,10 +17,7 @@ public sealed record Viewer(string? Name, bool MayLook, bool MayDrain)
         ? "ask your administrator for the operator role of this dashboard"
         : "sign in with a token that has the scope mesh.operator";
 
-    /// <summary>Whether the user may resume, cancel and terminate workflow instances. Like a drain, that needs a signed-in operator.</summary>
-    internal bool MayManageWorkflows => MayDrain;
-
-    /// <summary>Whether the user may pause, resume, run, retry and delete background work, and change limits.</summary>
+    /// <summary>Whether the user may change background work and workflow instances. Like a drain, that needs a signed-in operator.</summary>
     internal bool MayManageBackground => MayDrain;
 
     /// <summary>A user without a valid token, on a gateway that authenticates.</summary>
@@ -31,4 +28,7 @@ public sealed record Viewer(string? Name, bool MayLook, bool MayDrain)
 
     /// <summary>Any user of an application in development, whose gateway has no tokens, and which only this machine can reach.</summary>
     internal static Viewer Local { get; } = Anybody with { MayReadStoredData = true };
+
+    /// <summary>Returns the user of a request.</summary>
+    internal static Viewer Of(HttpContext context) => context.RequestServices.GetRequiredService<DashboardAccess>().Of(context.User);
 }

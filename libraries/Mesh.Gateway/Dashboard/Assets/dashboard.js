@@ -117,6 +117,14 @@
     themeButton();
   });
 
+  // Blazor handles the link as a navigation, which scrolls but leaves the focus.
+  document.addEventListener("click", (event) => {
+    if (event.target.closest && event.target.closest(".skip")) {
+      event.preventDefault();
+      document.getElementById("content").focus();
+    }
+  }, true);
+
   setInterval(look, LOOK_MS);
   look();
   Blazor.start({

@@ -5,7 +5,7 @@ using Mesh.Primitives;
 
 namespace Mesh.Gateway.Dashboard.Background;
 
-/// <summary>A pause, a resume, a change of a limit, a trigger or a job's cancellation, as an operator has requested it.</summary>
+/// <summary>A pause, a resume, a change of a limit or a trigger, as an operator has requested it.</summary>
 /// <param name="Command">The corresponding <c>pbm</c> command, for the audit log.</param>
 /// <param name="RunAsync">Makes the change in the name of an operator.</param>
 /// <param name="Describe">Returns the first sentence of the result.</param>
@@ -45,7 +45,7 @@ internal sealed record ControlRequest(
             // In a resume, the empty partition differs from no partition, so the field's presence counts.
             return ($"{form["verb"]}" switch
             {
-                Pause => ParsePause(CreateTarget(address, $"{form["partition"]}" is { Length: > 0 } partition ? partition : null), form),
+                Pause => ParsePause(CreateTarget(address, Find(form, "partition")), form),
                 Resume => CreateResume(CreateTarget(address, form["partition"] is [{ } encoded] ? Uri.UnescapeDataString(encoded) : null)),
                 Change when address.Kind.IsLimit => ParseChange(address.Name, form),
                 Reset when address.Kind.IsLimit => CreateReset(address.Name),
@@ -54,14 +54,9 @@ internal sealed record ControlRequest(
         }
         catch (Exception exception) when (exception is FormatException or ArgumentException)
         {
-            return (null, WorkPageErrors.CreateInvalid(exception.Message.Split(" (Parameter")[0]));
+            return (null, PageErrors.CreateInvalid(exception.Message.Split(" (Parameter")[0]));
         }
     }
-
-    public static ControlRequest CreateCancellation(string service, string id) => new(
-        $"background cancel {service} {id}",
-        async (background, _, token) => new BackgroundChange { IsChanged = await background.CancelJobAsync(service, id, token) },
-        change => change.IsChanged ? "Canceled the job." : "Nothing was changed: the job has already ended, or is unknown.");
 
     private static ControlRequest ParseForSchedule(PauseTarget schedule, IFormCollection form) => $"{form["verb"]}" switch
     {

@@ -34,7 +34,7 @@ internal sealed record EndedJobsAddress(string Service = "", string Method = "",
             { After: not "" } when address.FindNextPage() is null => "The position of the page is invalid. Open the first page.",
             _ => null,
         };
-        return error is null ? (address, null) : (null, WorkPageErrors.CreateInvalid(error));
+        return error is null ? (address, null) : (null, PageErrors.CreateInvalid(error));
 
         string Get(string field) => query[field].FirstOrDefault() ?? "";
     }

@@ -1,107 +1,120 @@
 using Mesh.Administration;
 using Mesh.Gateway.Dashboard.Access;
+using Mesh.Gateway.Dashboard.Forms;
+using Mesh.Primitives;
 
 namespace Mesh.Gateway.Dashboard.Background;
 
-/// <summary>Runs, retries or deletes items of a list. Asks first, and audits each action before it begins.</summary>
+/// <summary>Runs, retries or deletes items of a list after a confirmation, and stops such an action.</summary>
 internal static class ItemActions
 {
-    /// <summary>After this time, the response shows the progress instead of the result.</summary>
-    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(2);
-
     internal static void Map(IEndpointRouteBuilder app)
     {
-        app.MapPost(OperatorPaths.BackgroundAction, AnswerAsync);
-        app.MapPost(OperatorPaths.BackgroundStop, StopAsync);
+        app.MapGet(OperatorPaths.BackgroundAction, ConfirmAsync);
+        app.MapForm(OperatorPaths.BackgroundAction, Parse);
+        app.MapForm(OperatorPaths.BackgroundStop, ParseStop);
     }
 
-    private static async Task AnswerAsync(HttpContext context)
+    private static Task ConfirmAsync(HttpContext context)
     {
-        if (await WorkForms.ReadAsync(context) is not { } form)
+        var (request, invalid) = ItemRequest.Parse(context.Request.Query, form: null);
+        if (request is not { Address: var address })
         {
-            return;
+            return WorkPages.ShowErrorAsync(context, invalid!, WorkAddress.Parse(context.Request.Query).Address?.ListUrl);
         }
 
-        var (address, addressError) = WorkAddress.Parse(context.Request.Query);
-        var (request, error) = address is null ? (null, addressError) : ItemRequest.Parse(address, form);
-        if (request is null || context.RequestServices.GetRequiredService<WorkServices>().FindBackground() is null)
+        var work = context.RequestServices.GetRequiredService<WorkServices>();
+        var command = $"background show {address.Name} {EnumNames.Of(address.State)}{address.Options}";
+        return OperatorPage.ShowAsync<ConfirmationPage>(context, command, async _ =>
         {
-            await WorkForms.ShowErrorAsync(context, error ?? WorkPageErrors.NoStore);
-            return;
-        }
+            var (model, error) = await WorkPages.CatchAsync(context, (_, token) => ReadAsync(work, request with { AsOf = work.Now }, token));
 
-        await (form["confirmed"] == "yes" ? StartAsync(context, request) : ConfirmAsync(context, request));
+            // A backlog that is too large to count in time is the one that most needs the action.
+            return error is { Code: "timeout" } && request.Picks is null
+                ? (new ConfirmationModel(request with { AsOf = work.Now }, Count: null, []), null)
+                : (model ?? new(request, Count: null, []), error);
+        });
     }
 
-    private static async Task ConfirmAsync(HttpContext context, ItemRequest request)
+    private static async Task<ConfirmationModel> ReadAsync(WorkServices work, ItemRequest request, CancellationToken cancellationToken)
     {
-        var changer = context.RequestServices.GetRequiredService<WorkServices>().Changer;
-        var (count, error) = await WorkPageErrors.CatchAsync(
-            token => changer.RunAsync(request.Action, request.Filter, pacer: null, onlyCounts: true, token).LastAsync(token).AsTask(),
-            context.RequestServices.GetRequiredService<TimeProvider>(),
-            context.RequestAborted);
+        if (request.Picks is not { } picks)
+        {
+            var counts = work.Changer.RunAsync(request.Action, request.Filter, pacer: null, onlyCounts: true, cancellationToken);
+            return new(request, await counts.LastAsync(cancellationToken), []);
+        }
 
-        // A backlog that is too large to count in time is the one that most needs the action.
-        await (error is null or { Code: "timeout" }
-            ? OperatorPage.RenderAsync<ConfirmationPage>(context, error: null, new() { ["Model"] = new ConfirmationModel(request, count) })
-            : WorkForms.ShowErrorAsync(context, error));
+        var page = request.Address.After is { } token ? WorkPosition.Parse(token) : null;
+        var items = await work.Reader.ScanAsync(request.Filter, page, BackgroundReader.ScanPageSize, warnings: [], cancellationToken)
+            .Take(BackgroundReader.MaxRead)
+            .Select(entry => entry.Item)
+            .OfType<BackgroundItem>()
+            .Where(item => item.Actions.Contains(request.Action))
+            .Take(picks.Length)
+            .ToListAsync(cancellationToken);
+        return new(request, new() { Matched = items.Count }, items);
     }
 
-    private static async Task StartAsync(HttpContext context, ItemRequest request)
+    private static (Change?, PageError?) Parse(HttpContext context, IFormCollection form)
     {
-        if (await WorkForms.BeginAuditAsync(context, request.Command) is not { } audited)
+        var (request, error) = ItemRequest.Parse(context.Request.Query, form);
+        var work = context.RequestServices.GetRequiredService<WorkServices>();
+        if (request is null || work.FindBackground() is null)
         {
-            return;
+            return (null, error ?? PageErrors.NoStore);
         }
 
-        var services = context.RequestServices;
-        var changer = services.GetRequiredService<WorkServices>().Changer;
-        var pacer = request.Rate is { } rate ? new CommandPacer(rate, services.GetRequiredService<TimeProvider>()) : null;
-        var run = services.GetRequiredService<WorkRuns>().TryStart(
-            request.Action, request.Filter, token => changer.RunAsync(request.Action, request.Filter, pacer, onlyCounts: false, token), audited);
-        if (run is null)
-        {
-            audited.End("failed", "busy");
-            await WorkForms.ShowErrorAsync(context, new(
-                StatusCodes.Status429TooManyRequests,
-                "busy",
-                $"Nothing was changed, because {WorkRuns.MaxActive} actions are in progress on this node. Wait for one to end, or stop one."));
-            return;
-        }
-
-        await RedirectAsync(context, request.Address.ListUrl, run);
+        var pacer = request.Rate is { } rate ? new CommandPacer(rate, context.RequestServices.GetRequiredService<TimeProvider>()) : null;
+        var resultUrl = (request.Address with { After = null }).ListUrl;
+        return (new(request.Command, resultUrl, (report, token) => RunAsync(work.Changer, request, pacer, report, token)) { IsLong = true }, null);
     }
 
-    private static async Task StopAsync(HttpContext context)
+    private static async Task<ChangeResult> RunAsync(
+        BackgroundChanger changer, ItemRequest request, CommandPacer? pacer, Action<DashboardNotice> report, CancellationToken cancellationToken)
     {
-        if (await WorkForms.ReadAsync(context) is not { } form)
+        var (action, filter, result) = (request.Action, request.Filter, new BackgroundActionResult());
+        try
         {
-            return;
+            await foreach (var current in changer.RunAsync(action, filter, pacer, onlyCounts: false, cancellationToken))
+            {
+                report(WorkNotice.ForProgress(action, filter, result = current));
+            }
+        }
+        catch (OperationCanceledException)
+        {
+            return End("The action was stopped.", "unfinished", $"stopped after {result.Changed} of {result.Matched}");
+        }
+        catch (MeshException exception)
+        {
+            return End(exception.Message, "failed", $"{exception.Code} after {result.Changed} of {result.Matched}");
         }
 
-        var (id, runs) = ($"{form["run"]}", context.RequestServices.GetRequiredService<WorkRuns>());
-        if (Array.Find(await runs.ListAsync(id), known => known.Id == id) is not { } run)
-        {
-            await WorkForms.ShowErrorAsync(context, new(
-                StatusCodes.Status404NotFound, "unknown-action", "The action is unknown, or the node that runs it does not answer."));
-            return;
-        }
+        return result is { Matched: 0, Kept: 0 }
+            ? ChangeResult.From(new(
+                StatusCodes.Status409Conflict, "changed", "Nothing was changed, because the confirmed items have left their state."))
+            : End(null, result.Failed > 0 ? "failed" : result.HasMore ? "unfinished" : "done", $"changed {result.Changed} of {result.Matched}");
 
-        if (await WorkForms.BeginAuditAsync(context, $"background stop ({run.Notice.Text})") is { } audited)
-        {
-            var isConfirmed = Array.Exists(await runs.ListAsync(id, stops: true), known => known.Id == id);
-            audited.End(isConfirmed ? "done" : "unfinished", null);
-            await RedirectAsync(context, WorkAddress.OverviewUrl, run);
-        }
+        ChangeResult End(string? interruption, string outcome, string detail) =>
+            new(WorkNotice.ForResult(action, filter, result, interruption), outcome, detail);
     }
 
-    private static async Task RedirectAsync(HttpContext context, string url, WorkRun run)
+    private static (Change?, PageError?) ParseStop(HttpContext context, IFormCollection form)
     {
-        await run.Ended.WaitAsync(MaxWait, context.RequestServices.GetRequiredService<TimeProvider>(), context.RequestAborted)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        WorkForms.Redirect(context, url, run);
+        var (id, runs) = ($"{form["run"]}", context.RequestServices.GetRequiredService<ActionRuns>());
+        return (new($"background stop {id}", WorkAddress.OverviewUrl, (_, token) => StopAsync(token)), null);
+
+        async Task<ChangeResult> StopAsync(CancellationToken cancellationToken)
+        {
+            var before = await runs.FindAsync(id, stops: true);
+            Change.ThrowUnless(before is not { IsActive: false }, $"the action had already ended. {before?.Text.TrimEnd('.')}");
+            return await runs.WaitAsync(id, isLong: false, cancellationToken) is { IsActive: false } after
+                ? new(after, Detail: before?.Text)
+                : ChangeResult.From(
+                    new(StatusCodes.Status404NotFound, "unknown-action", "The action is unknown, or the node that runs it does not answer."),
+                    "unfinished");
+        }
     }
 }
 
-/// <summary>What the confirmation shows. The count is null if the items could not be counted in time.</summary>
-internal sealed record ConfirmationModel(ItemRequest Request, BackgroundActionResult? Count);
+/// <summary>What the confirmation shows. The count is null if the items could not be counted in time. Only a selection has items.</summary>
+internal sealed record ConfirmationModel(ItemRequest Request, BackgroundActionResult? Count, IReadOnlyList<BackgroundItem> Items);

@@ -1,21 +1,30 @@
 using System.Globalization;
 using Mesh.Administration;
 using Mesh.Gateway.Dashboard.Access;
+using Mesh.Gateway.Dashboard.Forms;
 using Mesh.Primitives;
+using Microsoft.Extensions.Primitives;
 
 namespace Mesh.Gateway.Dashboard.Background;
 
 /// <summary>An action that an operator has requested for items of a list. Pure.</summary>
 /// <remarks>
-/// The form's field <c>do</c> is <c>ACTION all</c>, <c>ACTION item ID</c>, or <c>ACTION selected</c> with fields named <c>id</c>. IDs are
-/// percent-encoded, because browsers change the line breaks in a field.
+/// The field <c>do</c> is <c>ACTION all</c>, <c>ACTION item PICK</c>, or <c>ACTION selected</c> with fields named <c>pick</c>. A pick is the
+/// fingerprint of an item, because the address of a confirmation has no room for long keys. The confirmation's form adds the IDs, which
+/// are percent-encoded, because browsers change the line breaks in a field.
 /// </remarks>
 internal sealed record ItemRequest(WorkAddress Address, BackgroundAction Action)
 {
     private const int MaxRate = 100_000;
 
-    /// <summary>The selected items; null for all items that match the address.</summary>
+    /// <summary>The fingerprints of the selected items; null for all items that match the address.</summary>
+    public string[]? Picks { get; private init; }
+
+    /// <summary>The IDs of the selected items; null until the confirmation has found them.</summary>
     public string[]? Ids { get; private init; }
+
+    /// <summary>When the confirmation was shown. An action for all items leaves out the work that has reached its state later.</summary>
+    public DateTimeOffset AsOf { get; init; }
 
     /// <summary>The maximum number of items to change in a second; null for no limit.</summary>
     public int? Rate { get; private init; }
@@ -23,7 +32,7 @@ internal sealed record ItemRequest(WorkAddress Address, BackgroundAction Action)
     /// <inheritdoc cref="BackgroundFilter.IncludesBegun"/>
     public bool IncludesBegun { get; private init; }
 
-    public BackgroundFilter Filter => Address.Filter with { Ids = Ids, IncludesBegun = IncludesBegun };
+    public BackgroundFilter Filter => Address.Filter with { Ids = Ids, IncludesBegun = IncludesBegun, IsConfirmed = IsConfirmed };
 
     /// <summary>The corresponding <c>pbm</c> command, for the audit log.</summary>
     public string Command => $"background {EnumNames.Of(Action)} {Address.Name}"
@@ -37,13 +46,23 @@ internal sealed record ItemRequest(WorkAddress Address, BackgroundAction Action)
 
     public static string ForSelected(BackgroundAction action) => $"{EnumNames.Of(action)} selected";
 
-    public static string ForItem(BackgroundAction action, string id) => $"{EnumNames.Of(action)} item {Uri.EscapeDataString(id)}";
+    public static string ForItem(BackgroundAction action, BackgroundItem item) => $"{EnumNames.Of(action)} item {GetFingerprint(item)}";
+
+    /// <summary>Differs for a later run with the same key. A recurring reminder stays the same item for all its occurrences.</summary>
+    public static string GetFingerprint(BackgroundItem item) => Change.GetFingerprint(item.Service, item.Id, item.RunsLater ? null : item.Run);
 
     public static bool Applies(BackgroundAction action, BackgroundState state) => BackgroundChanger.GetStates(action).Contains(state);
 
-    public static (ItemRequest? Request, PageError? Error) Parse(WorkAddress address, IFormCollection form)
+    /// <summary>Parses the form of a confirmation, or without a form the address of that confirmation.</summary>
+    public static (ItemRequest? Request, PageError? Error) Parse(IQueryCollection query, IFormCollection? form)
     {
-        var words = $"{form["do"]}".Split(' ');
+        var (address, error) = WorkAddress.Parse(query);
+        if (address is null)
+        {
+            return (null, error);
+        }
+
+        var words = $"{Get("do")}".Split(' ');
         if (EnumNames.Parse<BackgroundAction>(words[0]) is not { } action || words is not ([_, "all" or "selected"] or [_, "item", _]))
         {
             return Fail("The action must be run-now, retry or delete, for one item, the selected items or all items.");
@@ -54,26 +73,42 @@ internal sealed record ItemRequest(WorkAddress Address, BackgroundAction Action)
             return Fail($"The action {words[0]} does not apply to {EnumNames.Of(address.State)} work.");
         }
 
-        string[]? ids = words[1] switch
+        string[]? picks = words[1] switch
         {
             "all" => null,
-            "item" => [Uri.UnescapeDataString(words[2])],
-            _ => [.. form["id"].OfType<string>().Select(id => Uri.UnescapeDataString(id))],
+            "item" => [words[2]],
+            _ => [.. Get("pick").OfType<string>().Distinct()],
         };
-        if (ids is [])
+        if (picks is [])
         {
             return Fail("No item is selected. Go back, and select at least one item.");
         }
 
-        var (rateText, rate) = ($"{form["rate"]}", 0);
+        var (rateText, rate) = ($"{Get("rate")}", 0);
         if (rateText.Length > 0 && !(int.TryParse(rateText, NumberStyles.None, CultureInfo.InvariantCulture, out rate) && rate is >= 1 and <= MaxRate))
         {
             return Fail($"The number of items per second must be from 1 to {MaxRate}, or empty.");
         }
 
-        var includesBegun = action == BackgroundAction.Delete && form["begun"] == "yes";
-        return (new(address with { After = null }, action) { Ids = ids, Rate = rate > 0 ? rate : null, IncludesBegun = includesBegun }, null);
+        if (!DateTimeOffset.TryParse(Get("as-of"), CultureInfo.InvariantCulture, out var asOf) && form is not null)
+        {
+            return Fail("The form must come from a confirmation.");
+        }
 
-        static (ItemRequest?, PageError?) Fail(string message) => (null, WorkPageErrors.CreateInvalid(message));
+        var request = new ItemRequest(address, action)
+        {
+            Picks = picks,
+            Ids = picks is null ? null : form?["id"].Select(id => Uri.UnescapeDataString(id!)).ToArray(),
+            AsOf = asOf,
+            Rate = rate > 0 ? rate : null,
+            IncludesBegun = action == BackgroundAction.Delete && Get("begun") == "yes",
+        };
+        return (request, null);
+
+        StringValues Get(string field) => form is null ? query[field] : form[field];
+
+        static (ItemRequest?, PageError?) Fail(string message) => (null, PageErrors.CreateInvalid(message));
     }
+
+    private bool IsConfirmed(BackgroundItem item) => Picks?.Contains(GetFingerprint(item)) ?? !((item.Since ?? item.CreatedAt) > AsOf);
 }

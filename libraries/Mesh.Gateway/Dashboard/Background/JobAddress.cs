@@ -16,12 +16,12 @@ internal sealed record JobAddress(string? Service, string Id)
         var (service, id) = (query["service"].FirstOrDefault(), query["id"].FirstOrDefault() ?? "");
         if (service is not null && !NameRules.IsService(service))
         {
-            return (null, WorkPageErrors.CreateInvalid("The name of the service is invalid."));
+            return (null, PageErrors.CreateInvalid("The name of the service is invalid."));
         }
 
         if (string.IsNullOrWhiteSpace(id) || RequestKey.FaultOf(id) is not null || id.Contains('\0', StringComparison.Ordinal))
         {
-            return (null, WorkPageErrors.CreateInvalid("The job ID must have 1 to 1,024 bytes, and must not be blank or contain a null character."));
+            return (null, PageErrors.CreateInvalid("The job ID must have 1 to 1,024 bytes, and must not be blank or contain a null character."));
         }
 
         return (new JobAddress(service, id), null);

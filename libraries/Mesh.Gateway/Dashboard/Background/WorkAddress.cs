@@ -14,6 +14,8 @@ internal sealed record WorkAddress(WorkKind Kind, string Name)
 
     public BackgroundState State { get; init; } = BackgroundState.Failed;
 
+    public string? Key { get; init; }
+
     public string? Prefix { get; init; }
 
     public string? ErrorText { get; init; }
@@ -37,19 +39,27 @@ internal sealed record WorkAddress(WorkKind Kind, string Name)
 
     public bool IsFiltered => Filter.IsNarrow;
 
-    public string ListUrl => CreateListUrl(OperatorPaths.BackgroundList);
+    public string ListUrl => OperatorPaths.CreateUrl(OperatorPaths.BackgroundList, Parameters);
 
-    public string ActionUrl => CreateListUrl(OperatorPaths.BackgroundAction);
+    public string ActionUrl => OperatorPaths.CreateUrl(OperatorPaths.BackgroundAction, Parameters);
 
     public string SettingsUrl => OperatorPaths.CreateUrl(OperatorPaths.BackgroundSettings, ("kind", Kind.Name), ("name", Name));
 
     public string ControlUrl => OperatorPaths.CreateUrl(OperatorPaths.BackgroundControl, ("kind", Kind.Name), ("name", Name));
+
+    public (string Name, string? Value)[] Parameters =>
+    [
+        ("kind", Kind.Name), ("name", Name), ("state", EnumNames.Of(State)), ("key", Key), ("prefix", Prefix), ("error", ErrorText),
+        ("group", Group), ("method", Method), ("argument", ArgumentText), ("partition", Partition), ("from", From), ("before", Before),
+        ("after", After),
+    ];
 
     public BackgroundFilter Filter => new()
     {
         Name = Name,
         IsLimit = Kind.IsLimit,
         State = State,
+        Key = Key,
         KeyPrefix = Prefix,
         ErrorText = ErrorText,
         ErrorGroup = Group,
@@ -62,6 +72,7 @@ internal sealed record WorkAddress(WorkKind Kind, string Name)
 
     /// <summary>The filter's options in <c>pbm</c>, for the audit log. As in <c>pbm</c>, the log gets only the length of an error text.</summary>
     public string Options => (Kind.IsLimit ? " --limit" : "")
+        + (Key is null ? "" : $" --key {Key}")
         + (Prefix is null ? "" : $" --prefix {Prefix}")
         + (Method is null ? "" : $" --method {Method}")
         + (Partition is null ? "" : $" --partition {Partition}")
@@ -77,32 +88,33 @@ internal sealed record WorkAddress(WorkKind Kind, string Name)
         if (WorkKind.Find(Find("kind")) is not { } kind || Find("name") is not { } name || !NameRules.IsService(name))
         {
             var kinds = string.Join(", ", WorkKind.All.Select(known => known.Name));
-            return (null, WorkPageErrors.CreateInvalid($"The request must contain a valid name, and one of these kinds: {kinds}."));
+            return (null, PageErrors.CreateInvalid($"The request must contain a valid name, and one of these kinds: {kinds}."));
         }
 
         if (EnumNames.Parse<BackgroundState>(Find("state") ?? "failed") is not { } state)
         {
             var states = string.Join(", ", WorkLook.States.Select(EnumNames.Of));
-            return (null, WorkPageErrors.CreateInvalid($"The state must be one of these: {states}."));
+            return (null, PageErrors.CreateInvalid($"The state must be one of these: {states}."));
         }
 
-        if (Find("prefix")?.Contains('\0', StringComparison.Ordinal) == true)
+        if ($"{Find("key")}{Find("prefix")}".Contains('\0', StringComparison.Ordinal))
         {
-            return (null, WorkPageErrors.CreateInvalid("The key prefix must not contain a null character."));
+            return (null, PageErrors.CreateInvalid("A key or a key prefix must not contain a null character."));
         }
 
         if (IsInvalidTime("from") || IsInvalidTime("before"))
         {
-            return (null, WorkPageErrors.CreateInvalid("A time must have the form 2027-01-31T14:30."));
+            return (null, PageErrors.CreateInvalid("A time must have the form 2027-01-31T14:30."));
         }
 
         var address = new WorkAddress(kind, name)
         {
             State = state,
+            Key = Find("key"),
             Prefix = Find("prefix"),
             ErrorText = Find("error"),
             Group = Find("group"),
-            Method = Find("method"),
+            Method = Find("method")?.Trim() is { Length: > 0 } method ? method : null,
             ArgumentText = Find("argument"),
             Partition = Find("partition"),
             From = Find("from"),
@@ -119,8 +131,4 @@ internal sealed record WorkAddress(WorkKind Kind, string Name)
 
     /// <summary>Returns the unfiltered list of a state.</summary>
     public string GetListUrl(BackgroundState state) => new WorkAddress(Kind, Name) { State = state }.ListUrl;
-
-    private string CreateListUrl(string path) => OperatorPaths.CreateUrl(
-        path, ("kind", Kind.Name), ("name", Name), ("state", EnumNames.Of(State)), ("prefix", Prefix), ("error", ErrorText), ("group", Group),
-        ("method", Method), ("argument", ArgumentText), ("partition", Partition), ("from", From), ("before", Before), ("after", After));
 }

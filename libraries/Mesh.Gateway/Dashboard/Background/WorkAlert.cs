@@ -15,6 +15,9 @@ internal sealed record WorkAlert
     /// <summary>The names of the paused schedules, which follow the other rows.</summary>
     public ImmutableArray<string> PausedSchedules { get; private init; } = [];
 
+    /// <summary>The rows that have work, with the counts of the page "Background work".</summary>
+    public IReadOnlyList<BackgroundSummary> Backlog { get; private init; } = [];
+
     public bool HasRows => !Rows.IsEmpty || !PausedSchedules.IsEmpty;
 
     /// <summary>The number of rows and paused schedules that are not shown.</summary>
@@ -58,6 +61,7 @@ internal sealed record WorkAlert
             Rows = [.. rows.Take(MaxRows)],
             PausedSchedules = [.. overview.PausedSchedules.Take(MaxRows - rows.Count)],
             MoreRows = Math.Max(0, rows.Count + overview.PausedSchedules.Count - MaxRows),
+            Backlog = [.. overview.Summaries.Where(row => row.Counts.Values.Any(count => count.Value > 0))],
             Sentence = sentence,
             Tone = tone,
             Remark = overview switch
@@ -91,6 +95,8 @@ internal sealed record WorkAlert
             return headline with { More = more };
         }
 
-        return headline.Tone == Tone.Well ? new(Tone, $"{Sentence} {headline.Text}", more) : headline with { More = more.Add(Sentence) };
+        return headline.Tone == Tone.Well
+            ? headline with { Tone = Tone, Text = $"{Sentence} {headline.Text}", More = more }
+            : headline with { More = more.Add(Sentence) };
     }
 }

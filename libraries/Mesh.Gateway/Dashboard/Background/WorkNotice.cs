@@ -1,22 +1,28 @@
-using System.Collections.Immutable;
+using Mesh.Administration;
 using Mesh.Gateway.Dashboard.Workflows;
 using Mesh.Primitives;
 
 namespace Mesh.Gateway.Dashboard.Background;
 
-/// <summary>Tells an operator the progress or the result of a change. Pure.</summary>
-/// <param name="Text">One sentence.</param>
-/// <param name="More">Further sentences.</param>
-/// <param name="IsProblem">Whether the operator has to do something more.</param>
-internal sealed record WorkNotice(string Text, ImmutableArray<string> More, bool IsProblem = false)
+/// <summary>Describes background work and its changes for an operator. Pure.</summary>
+internal static class WorkNotice
 {
     public static string GetVerb(BackgroundAction action) => action == BackgroundAction.RunNow ? "Run now" : $"{action}";
+
+    public static string DescribeItem(BackgroundItem item) => item switch
+    {
+        { JobId: { } id } => $"job {id}",
+        { Kind: BackgroundItemKind.Workflow } => $"instance {item.Key}",
+        { Kind: BackgroundItemKind.Message, Number: 0 } => $"delayed message {item.Method} of {item.Key}",
+        { Kind: BackgroundItemKind.Message } => $"message {item.Id} of {item.Key}",
+        _ => $"reminder {item.Method} of {item.Key}",
+    };
 
     /// <summary>Returns a count with its noun, such as <c>3 failed items</c>.</summary>
     public static string CountItems(long count, BackgroundState state) =>
         $"{WorkflowText.FormatCount(count)} {EnumNames.Of(state)} item{(count == 1 ? "" : "s")}";
 
-    public static WorkNotice ForProgress(BackgroundAction action, BackgroundFilter filter, BackgroundActionResult result) => new(
+    public static DashboardNotice ForProgress(BackgroundAction action, BackgroundFilter filter, BackgroundActionResult result) => new(
         $"In progress: {GetVerb(action).ToLowerInvariant()}, for {EnumNames.Of(filter.State)} work of {filter.Name}.",
         [$"Changed {WorkflowText.FormatCount(result.Changed)} of the {WorkflowText.FormatCount(result.Matched)} found so far. The action continues if you leave this page."]);
 
@@ -25,7 +31,7 @@ internal sealed record WorkNotice(string Text, ImmutableArray<string> More, bool
     /// <param name="filter">The selection.</param>
     /// <param name="result">The last result that the action has reported.</param>
     /// <param name="interruption">Why the action did not finish; null if it did.</param>
-    public static WorkNotice ForResult(BackgroundAction action, BackgroundFilter filter, BackgroundActionResult result, string? interruption)
+    public static DashboardNotice ForResult(BackgroundAction action, BackgroundFilter filter, BackgroundActionResult result, string? interruption)
     {
         var verb = action switch { BackgroundAction.RunNow => "Released", BackgroundAction.Retry => "Retried", _ => "Deleted" };
         var isUnfinished = result.HasMore || interruption is not null;
@@ -43,7 +49,7 @@ internal sealed record WorkNotice(string Text, ImmutableArray<string> More, bool
         return new($"{verb} {least}{CountItems(result.Changed, filter.State)} of {filter.Name}.", [.. more.OfType<string>()], isUnfinished || result.Failed > 0);
     }
 
-    public static WorkNotice ForChange(string text, BackgroundChange change)
+    public static DashboardNotice ForChange(string text, BackgroundChange change)
     {
         string?[] more =
         [

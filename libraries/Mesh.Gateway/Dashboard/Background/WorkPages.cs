@@ -24,7 +24,7 @@ internal static class WorkPages
     /// <summary>A viewer gets the shared counts, without the texts that operators and the store have written.</summary>
     private static async Task ShowOverviewAsync(HttpContext context)
     {
-        var (work, model) = (context.RequestServices.GetRequiredService<WorkServices>(), new WorkOverviewModel(GetViewer(context)));
+        var (work, model) = (context.RequestServices.GetRequiredService<WorkServices>(), new WorkOverviewModel(Viewer.Of(context)));
         if (model.Viewer.MayReadStoredData)
         {
             await OperatorPage.ShowAsync<WorkOverviewPage>(context, "background status", ReadAsync);
@@ -33,7 +33,7 @@ internal static class WorkPages
 
         if (work.FindBackground() is null)
         {
-            await OperatorPage.RenderAsync<WorkOverviewPage>(context, WorkPageErrors.NoStore, new() { ["Model"] = model });
+            await OperatorPage.RenderAsync<WorkOverviewPage>(context, PageErrors.NoStore, new() { ["Model"] = model });
             return;
         }
 
@@ -69,28 +69,50 @@ internal static class WorkPages
         async address =>
         {
             var work = context.RequestServices.GetRequiredService<WorkServices>();
-            var counting = work.FindBackground() is null ? null : work.Counts.Overview.GetAsync(context.RequestAborted);
+            var counting = CatchAsync(context, (_, token) => work.Reader.GetOverviewAsync(token, address.Name));
             var (page, error) = await CatchAsync(context, (background, token) => background.ListAsync(address.Filter, PageSize, address.After, token));
-            var model = new WorkListModel(address, GetViewer(context)) { Page = page };
+            page = page is null ? null : await RemoveImpossibleRetriesAsync(context, page);
+            var model = new WorkListModel(address, Viewer.Of(context)) { Page = page };
             if (page is { Items.Count: > 0 } && address is { State: BackgroundState.Failed or BackgroundState.Retrying, Group: null, After: null })
             {
                 var (errors, failure) = await CatchAsync(context, (_, token) => work.Reader.GroupErrorsAsync(address.Filter, MaxGrouped, token));
                 model = model with { Errors = errors, GroupingFailure = failure?.Message };
             }
 
-            var overview = counting is null ? null : (await counting).Current;
-            var summary = overview?.Summaries.FirstOrDefault(row => row.Kind == address.Kind.Value && row.Name == address.Name);
+            var summary = (await counting).Value?.Summaries.FirstOrDefault(row => row.Kind == address.Kind.Value && row.Name == address.Name);
             return (model with { Summary = summary }, error);
         });
+
+    /// <summary>Only a replay tells whether a failed instance can be retried. An instance that does not answer keeps the action.</summary>
+    private static async Task<BackgroundPage> RemoveImpossibleRetriesAsync(HttpContext context, BackgroundPage page)
+    {
+        var operations = context.RequestServices.GetService<IWorkflowOperations>();
+        var (items, _) = await CatchAsync(context, (_, token) => Task.WhenAll(page.Items.Select(async item =>
+            item is { Kind: BackgroundItemKind.Workflow, State: BackgroundState.Failed, IsBlocked: false }
+            && !await operations!.CanRetryAsync(item.Service, item.Key, token)
+                ? item with { Actions = [BackgroundAction.Delete] }
+                : item)));
+        return page with { Items = items ?? page.Items };
+    }
 
     private static Task ShowSettingsAsync(HttpContext context) => ShowRowAsync<WorkSettingsPage>(
         context,
         _ => "background list",
         async address =>
         {
-            var (model, target) = (new WorkSettingsModel(address, GetViewer(context)), address.Kind.CreateTarget(address.Name));
+            var (model, target) = (new WorkSettingsModel(address, Viewer.Of(context)), address.Kind.CreateTarget(address.Name));
             var (pauses, error) = await CatchAsync(context, (background, token) => background.ListPausesAsync(token));
-            model = model with { Pauses = pauses?.Where(pause => (pause.Target.Kind, pause.Target.Name) == (target.Kind, target.Name)).ToList() };
+            var own = pauses?.Where(pause => (pause.Target.Kind, pause.Target.Name) == (target.Kind, target.Name)).ToList();
+            if (own is []) // a pause can outlive its service, and must still be resumable
+            {
+                (own, error) = await CatchAsync(context, async (_, _) =>
+                {
+                    await context.RequestServices.GetRequiredService<WorkServices>().Reader.ThrowIfUnknownAsync(address.Name, address.Kind.IsLimit);
+                    return new List<BackgroundPause>();
+                });
+            }
+
+            model = model with { Pauses = own };
             if (error is not null || !address.Kind.IsLimit)
             {
                 return (model, error);
@@ -113,7 +135,7 @@ internal static class WorkPages
     {
         var (address, error) = WorkAddress.Parse(context.Request.Query);
         return address is null
-            ? WorkForms.ShowErrorAsync(context, error!)
+            ? ShowErrorAsync(context, error!)
             : OperatorPage.ShowAsync<TPage>(context, getCommand(address), _ => read(address));
     }
 
@@ -122,14 +144,18 @@ internal static class WorkPages
     {
         if (context.RequestServices.GetRequiredService<WorkServices>().FindBackground() is not { } background)
         {
-            return (null, WorkPageErrors.NoStore);
+            return (null, PageErrors.NoStore);
         }
 
         var clock = context.RequestServices.GetRequiredService<TimeProvider>();
-        return await WorkPageErrors.CatchAsync(token => read(background, token), clock, context.RequestAborted);
+        return await PageErrors.CatchAsync(token => read(background, token), clock, context.RequestAborted);
     }
 
-    internal static Viewer GetViewer(HttpContext context) => context.RequestServices.GetRequiredService<DashboardAccess>().Of(context.User);
+    /// <summary>Shows why an address is invalid, with a link to the list from which the user came, if that is known.</summary>
+    internal static Task ShowErrorAsync(HttpContext context, PageError error, string? listUrl = null) => OperatorPage.ShowErrorAsync(
+        context,
+        "The request has failed",
+        error with { WayOn = listUrl is null ? ("Background work", WorkAddress.OverviewUrl) : ("Back to the list", listUrl) });
 }
 
 /// <summary>What the page "Background work" shows. The overview is null if it could not be read.</summary>
@@ -158,6 +184,19 @@ internal sealed record WorkListModel(WorkAddress Address, Viewer Viewer)
 
     /// <summary>Why the errors could not be grouped; null if nothing has failed.</summary>
     public string? GroupingFailure { get; init; }
+
+    /// <summary>Returns null for an unknown count. Work changes between the count and the list, so the list decides where it can.</summary>
+    public BackgroundCount? GetCount(BackgroundState state)
+    {
+        var count = Summary?.Counts[state];
+        if (state != Address.State || Page is not { } page)
+        {
+            return count;
+        }
+
+        var isWhole = !Address.IsFiltered && Address.After is null && page.ContinuationToken is null;
+        return isWhole || page.Items.Count > count?.Value ? new() { Value = page.Items.Count, IsCapped = !isWhole } : count;
+    }
 }
 
 /// <summary>What the page for the pauses and settings of a row shows. The parts that were not read are null.</summary>

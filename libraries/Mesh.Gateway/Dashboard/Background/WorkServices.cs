@@ -4,7 +4,7 @@ using Mesh.Keys;
 
 namespace Mesh.Gateway.Dashboard.Background;
 
-/// <summary>Resolves the node's services for background work on use, so that the gateway's containers neither start nor dispose them.</summary>
+/// <summary>Resolves the node's services on use, so that the gateway's containers neither start nor dispose them.</summary>
 internal sealed class WorkServices(IServiceProvider node)
 {
     /// <summary>Null if the node has no workflow.</summary>
@@ -16,17 +16,22 @@ internal sealed class WorkServices(IServiceProvider node)
 
     public WorkCountCache Counts => field ??= node.GetRequiredService<WorkCountCache>();
 
-    public EndedJobReader EndedJobs => new(node.GetRequiredService<WorkStore>());
+    public JobCanceler Canceler => node.GetRequiredService<JobCanceler>();
 
-    public DashboardActions Actions => node.GetRequiredService<DashboardActions>();
+    public DateTimeOffset Now => node.GetRequiredService<WorkStore>().Now;
+
+    /// <summary>A gateway without a node has its own.</summary>
+    public DashboardActions Actions => LazyInitializer.EnsureInitialized(ref field, () => node.GetService<DashboardActions>() ?? new());
 
     public INodeQueryClient? Nodes => node.GetService<INodeQueryClient>();
+
+    public string? FindDrainRisk(string name) => DrainRisk.Of(node, name);
 
     /// <summary>Returns the shared chart of ended jobs; null if the nodes have not answered yet.</summary>
     public async Task<Chart?> DrawJobsAsync(bool isFresh, CancellationToken cancellationToken)
     {
         var answers = isFresh ? await Counts.EndedJobs.CountAsync(cancellationToken) : (await Counts.EndedJobs.GetAsync(cancellationToken)).Current;
-        return answers is null ? null : JobChart.Draw([.. answers], node.GetRequiredService<WorkStore>().Now);
+        return answers is null ? null : JobChart.Draw([.. answers], Now);
     }
 
     /// <summary>Returns null if the node has no store. A node that waits for its store has one, and must say that it cannot count.</summary>

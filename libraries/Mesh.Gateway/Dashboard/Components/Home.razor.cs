@@ -147,17 +147,15 @@ public sealed partial class Home : ComponentBase, IDisposable
                 _snapshot = snapshot;
                 var wasApplicationUser = Who.IsApplicationUser;
                 await AuthorizeAsync();
-                if (wasApplicationUser && !Who.MayLook)
+                if (Who.MayLook || !wasApplicationUser) // the application's user is usually still signed in
                 {
-                    Navigation.Refresh(forceReload: true); // the application's policies decide again for the new request
-                    return;
+                    Compose();
+                    StateHasChanged();
                 }
 
-                Compose();
-                StateHasChanged();
                 if (!Who.MayLook)
                 {
-                    Navigation.NavigateTo("sign-in", forceLoad: true);
+                    Navigation.Refresh(forceReload: true); // the new request is authorized again, and a sign-in returns to this address
                     return;
                 }
             }
@@ -184,14 +182,14 @@ public sealed partial class Home : ComponentBase, IDisposable
         _work = Work.FindBackground() is null ? null : WorkAlert.Create(Work.Counts.Overview.Peek());
         Model = PageModel.Of(snapshot, Query, _memory);
         Model = _work?.AddTo(Model) ?? Model;
-        _answer = Query.Key is { } key && Model.Service.Length > 0 ? KeyAnswer.Of(State, Query.Service ?? Model.Service, key) : null;
+        _answer = Query.Key is { } key ? KeyAnswer.Of(State, string.IsNullOrEmpty(Query.Service) ? Model.Service : Query.Service, key) : null;
         UpdatePlan(PageModel.ServiceOf(snapshot, Query.Service)?.Ring ?? Ring.Empty);
     }
 
     /// <summary>Building a ring of many nodes takes a while, so the plan is only computed when the query or the ring has changed.</summary>
     private void UpdatePlan(Ring ring)
     {
-        if (Query.Plan is null || string.IsNullOrEmpty(Query.Target) || ring.Members.IsEmpty)
+        if (Query.Plan is null || Query.Target is null || ring.Members.IsEmpty)
         {
             (_plan, _planned) = (null, null);
         }

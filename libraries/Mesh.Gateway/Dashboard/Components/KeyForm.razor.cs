@@ -42,14 +42,15 @@ public sealed partial class KeyForm : ComponentBase
     /// <inheritdoc/>
     protected override void OnParametersSet()
     {
-        if (_service is null || _asked != (Service, Query.Key))
+        // Only a new address replaces the input. The default service changes with the traffic.
+        if (string.IsNullOrEmpty(_service) || _asked != (Query.Service, Query.Key))
         {
-            _asked = (Service, Query.Key);
-            (_service, _key) = _asked;
+            _asked = (Query.Service, Query.Key);
+            (_service, _key) = (Service.Length > 0 ? Service : Services.FirstOrDefault(), Query.Key);
         }
     }
 
     private static string Shown(string key) => key.Length <= MaxShown ? key : $"{key[..MaxShown]}…";
 
-    private Task AskAsync() => Go.InvokeAsync(Query with { Service = _service, Key = _key });
+    private Task AskAsync() => Go.InvokeAsync(Query with { Service = _service, Key = _key ?? "" });
 }

@@ -42,5 +42,5 @@ public sealed partial class PlanForm : ComponentBase
     }
 
     private Task AskAsync() =>
-        Go.InvokeAsync(Query with { Service = Service, Plan = _plan, Target = _target?.Trim(), Weight = _weight?.Trim() });
+        Go.InvokeAsync(Query with { Service = Service, Plan = _plan, Target = _target?.Trim() ?? "", Weight = _weight?.Trim() });
 }

@@ -7,6 +7,7 @@ using Mesh.Gateway.Connections;
 using Mesh.Gateway.Dashboard.Access;
 using Mesh.Gateway.Dashboard.Background;
 using Mesh.Gateway.Dashboard.Components;
+using Mesh.Gateway.Dashboard.Forms;
 using Mesh.Gateway.Dashboard.StoredState;
 using Mesh.Gateway.Dashboard.Workflows;
 using Mesh.Workflows;
@@ -84,7 +85,7 @@ internal static class DashboardApp
     {
         var work = node.GetRequiredService<WorkServices>();
         services.AddSingleton(work);
-        services.AddSingleton<WorkRuns>();
+        services.AddSingleton<ActionRuns>();
         if (work.Instances is { } instances)
         {
             services.AddSingleton(instances);
@@ -138,16 +139,23 @@ internal static class DashboardApp
     {
         cookie.HttpOnly = true;
         cookie.IsEssential = true;
-        cookie.SameSite = SameSiteMode.Strict;
+        cookie.SameSite = SameSiteMode.Lax; // a link from another site keeps the session, and only a form changes something
         cookie.SecurePolicy = CookieSecurePolicy.SameAsRequest;
         return cookie;
     }
 
     private static void Map(WebApplication app)
     {
+        app.UseExceptionHandler(new ExceptionHandlerOptions
+        {
+            CreateScopeForErrors = true, // a scope renders only one page
+            ExceptionHandler = failed => PageHeaders.AddAsync(
+                failed, context => OperatorPage.ShowErrorAsync(context, "The request has failed", PageErrors.Unexpected)),
+        });
         app.Use(PageHeaders.AddAsync);
         app.UseRouting();
         app.UseAuthentication();
+        app.UseAntiforgery(); // before authorization, whose refusal has the sign-in form, and forms get their tokens only after this step
         if (app.Services.GetService<PolicySignIn>() is { } signIn)
         {
             app.Use(signIn.PassAsync);
@@ -155,7 +163,6 @@ internal static class DashboardApp
 
         app.UseAuthorization();
         app.Use(app.Services.GetRequiredService<CircuitGate>().PassAsync);
-        app.UseAntiforgery();
         app.MapGet($"{Asset.Folder}{{name}}", Asset.AnswerAsync).AllowAnonymous();
         SignInPages.Map(app);
         DrainPages.Map(app);

@@ -2,7 +2,6 @@ using Mesh.Administration;
 using Mesh.Gateway.Configuration;
 using Mesh.Gateway.Dashboard.Access;
 using Mesh.Gateway.Dashboard.Background;
-using Mesh.Gateway.Dashboard.Workflows;
 using Mesh.Gateway.Http;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
@@ -36,9 +35,7 @@ internal static class DashboardEndpoints
         [
             app.MapMethods(SignInPages.Path, [.. Reading, .. Sending], PassAsync),
             app.MapMethods(SignInPages.OutPath, Sending, PassAsync),
-            app.MapMethods(DrainPages.Path, Sending, PassAsync),
-            app.MapMethods(WorkflowActions.Path, Sending, PassAsync),
-            .. OperatorPaths.BackgroundForms.Select(path => app.MapMethods(path, Sending, PassAsync)),
+            .. OperatorPaths.Forms.Select(path => app.MapMethods(path, Sending, PassAsync)),
             .. OperatorPaths.All.Select(path => app.MapGet(path, PassAsync)),
             app.MapMethods($"{Asset.Folder}{{name}}", Reading, PassAsync),
             app.Map("/_blazor/{**rest}", (RequestDelegate)PassAsync), // any method, because WebSockets over HTTP/2 do not begin with GET

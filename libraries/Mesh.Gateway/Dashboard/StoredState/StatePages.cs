@@ -50,6 +50,13 @@ internal static class StatePages
                 ContinuationToken = address.After,
             };
             model = model with { Keys = await browser.ListKeysAsync(service, query, address.Where, cancellationToken) };
+            if (model.Keys.Keys.IsEmpty && !model.Services.Contains(service)) // keys can outlive their service
+            {
+                var names = string.Join(", ", model.Services.DefaultIfEmpty("none"));
+                var message = $"Unknown service \"{service}\". The services with stored state are: {names}.";
+                return (model with { Keys = null }, new(StatusCodes.Status404NotFound, "unknown-service", message));
+            }
+
             if (model.Indexes.Value.Any(index => !index.IsComplete)) // the query may have completed the index
             {
                 model = model with { Indexes = await browser.ListIndexesAsync(service, cancellationToken) };
@@ -59,7 +66,7 @@ internal static class StatePages
         }
         catch (MeshException exception)
         {
-            return (model, ToError(exception));
+            return (model, PageErrors.From(exception));
         }
     }
 
@@ -95,18 +102,8 @@ internal static class StatePages
         }
         catch (MeshException exception)
         {
-            return (model, ToError(exception));
+            return (model, PageErrors.From(exception));
         }
-    }
-
-    private static PageError ToError(MeshException exception)
-    {
-        var status = exception.Code switch
-        {
-            StateBrowser.NoStore or StateBrowser.StoreUnavailable or "index-not-ready" or "not-queryable" => StatusCodes.Status503ServiceUnavailable,
-            _ => StatusCodes.Status400BadRequest,
-        };
-        return new(status, exception.Code, exception.Message);
     }
 }
 

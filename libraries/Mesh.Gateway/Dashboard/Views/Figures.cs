@@ -31,8 +31,8 @@ internal static class Figures
         { } level => level.ToString("0.0", CultureInfo.InvariantCulture),
     };
 
-    /// <summary>A time of day, to the second.</summary>
-    internal static string Clock(DateTimeOffset at) => at.ToString("HH:mm:ss", CultureInfo.InvariantCulture);
+    /// <summary>A time of day in UTC, to the second.</summary>
+    internal static string Clock(DateTimeOffset at) => at.UtcDateTime.ToString("HH:mm:ss", CultureInfo.InvariantCulture);
 
     /// <summary>A coordinate or length in a drawing.</summary>
     internal static string Place(double value) => value.ToString("0.##", CultureInfo.InvariantCulture);

@@ -34,6 +34,9 @@ public sealed record KeyAnswer(
 {
     private const int MaxCandidates = 10;
 
+    /// <summary>Why a request would get no answer now; null if nothing is known to prevent an answer.</summary>
+    public string? Obstacle { get; init; }
+
     /// <summary>Computes the answer with the same function that routes requests.</summary>
     internal static KeyAnswer Of(IMeshState state, string service, string key)
     {
@@ -44,10 +47,7 @@ public sealed record KeyAnswer(
 
         if (state.Explain(service, key) is not { } route || !state.View.Services.TryGetValue(service, out var view))
         {
-            var known = state.View.Services.Count == 0
-                ? "The cluster currently has no services"
-                : $"Available services: {string.Join(", ", state.View.Services.Keys.Order(StringComparer.Ordinal))}";
-            return Refused(service, key, $"No member offers a service \"{service}\". {known}.");
+            return Refused(service, key, ServiceNames.Unknown(service, state));
         }
 
         return new(
@@ -62,7 +62,10 @@ public sealed record KeyAnswer(
             Figures.Percent(route.Position / Math.Pow(2, 64)),
             $"{route.Policy}, affinity {route.Affinity}",
             [.. route.PreferenceList.Take(MaxCandidates).Select((one, place) => KeyCandidate.Of(one, place, route.Chosen))],
-            RingGeometry.MarkOf(route.Position, view.Ring));
+            RingGeometry.MarkOf(route.Position, view.Ring))
+        {
+            Obstacle = route.Obstacle,
+        };
     }
 
     private static KeyAnswer Refused(string service, string key, string fault) =>

@@ -58,7 +58,7 @@ public sealed record MemberRow(
     {
         return new(
             node.Name,
-            NodeLook.Of(node.State),
+            node.HasLeft ? new(Tone.Passing, "stopped", "○", "plain") : NodeLook.Of(node.State),
             node.Why,
             place,
             share,

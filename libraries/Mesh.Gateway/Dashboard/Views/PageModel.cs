@@ -37,9 +37,6 @@ public sealed record PageModel(
     /// <summary>The rows of the table of topics.</summary>
     public ImmutableArray<TopicRow> Topics { get; init; } = [];
 
-    /// <summary>The work that waits in the store.</summary>
-    internal ImmutableArray<BacklogTable> Backlog { get; init; } = [];
-
     internal static PageModel Of(ClusterSnapshot snapshot, PageQuery query, RingMemory memory)
     {
         var service = ServiceOf(snapshot, query.Service);
@@ -49,7 +46,7 @@ public sealed record PageModel(
             snapshot.Number,
             snapshot.Node,
             snapshot.ClusterId ?? "-",
-            Figures.Clock(snapshot.At),
+            $"{Figures.Clock(snapshot.At)} UTC",
             snapshot.At.ToUniversalTime().ToString("O"),
             Headline.Of(snapshot),
             ring,
@@ -62,12 +59,11 @@ public sealed record PageModel(
             service?.Name ?? "")
         {
             Topics = TopicRow.Of(snapshot),
-            Backlog = snapshot.Backlog,
         };
     }
 
-    /// <summary>Returns the requested service, or else the busiest one.</summary>
-    internal static ServiceSnapshot? ServiceOf(ClusterSnapshot snapshot, string? name) =>
-        snapshot.Services.FirstOrDefault(service => service.Name == name)
-        ?? (snapshot.Services.IsEmpty ? null : snapshot.Services.OrderByDescending(service => Math.Round(service.Run)).First());
+    /// <summary>Returns the requested service, or the busiest one if none is requested. Returns null for an unknown service.</summary>
+    internal static ServiceSnapshot? ServiceOf(ClusterSnapshot snapshot, string? name) => string.IsNullOrEmpty(name)
+        ? snapshot.Services.MaxBy(service => Math.Round(service.Run))
+        : snapshot.Services.FirstOrDefault(service => service.Name == name);
 }

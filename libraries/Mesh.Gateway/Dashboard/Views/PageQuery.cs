@@ -36,7 +36,7 @@ public sealed record PageQuery
                 ("service", Service), ("key", Key), ("node", Node), ("order", Order), ("find", Find),
                 ("plan", Plan), ("target", Target), ("weight", Weight),
             }
-            .Where(part => !string.IsNullOrEmpty(part.Value))
+            .Where(part => !string.IsNullOrEmpty(part.Value) || part is ("key" or "target", "")) // an empty question gets a message
             .Select(part => (part.Name, part.Value!));
 
     /// <summary>The address, from the dashboard's own root.</summary>

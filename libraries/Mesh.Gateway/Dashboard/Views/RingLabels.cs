@@ -29,11 +29,13 @@ internal static class RingLabels
             var node = nodes[index];
             if (nodes.Count <= MaxHorizontal)
             {
-                labels[index] = Flat(node.Name, node.Share, node.Middle);
+                labels[index] = Flat(Shorten(node.Name, nodes.Select(other => other.Name)), node.Share, node.Middle);
             }
             else if (!node.IsWell || (index % step == 0 && IsFree(taken, PlaceOf(node.Middle))))
             {
-                labels[index] = Take(taken, PlaceOf(node.Middle)) is { } place ? Turned(node.Name, place / (double)Places) : null;
+                labels[index] = Take(taken, PlaceOf(node.Middle)) is { } place
+                    ? Turned(Shorten(node.Name, nodes.Select(other => other.Name)), place / (double)Places)
+                    : null;
             }
         }
 
@@ -64,15 +66,26 @@ internal static class RingLabels
     private static RingLabel Flat(string name, double share, double middle)
     {
         var (x, y) = RingGeometry.At(middle, FlatRadius);
-        return new(Short(name), Figures.Percent(share), Figures.Place(x), Figures.Place(y), null, false);
+        return new(name, Figures.Percent(share), Figures.Place(x), Figures.Place(y), null, false);
     }
 
     private static RingLabel Turned(string name, double turn)
     {
         var (x, y) = RingGeometry.At(turn, TurnedRadius);
         var isRight = turn < 0.5; // there a text that reads outward ends at the arc
-        return new(Short(name), null, Figures.Place(x), Figures.Place(y), Figures.Place((turn * 360) + (isRight ? -90 : 90)), isRight);
+        return new(name, null, Figures.Place(x), Figures.Place(y), Figures.Place((turn * 360) + (isRight ? -90 : 90)), isRight);
     }
 
-    private static string Short(string name) => name.Length <= MaxTextLength ? name : $"{name[..(MaxTextLength - 1)]}…";
+    /// <summary>Keeps the part of a long name in which it differs from the most similar name, such as the end of a pod's name.</summary>
+    private static string Shorten(string name, IEnumerable<string> all)
+    {
+        if (name.Length <= MaxTextLength)
+        {
+            return name;
+        }
+
+        var shared = all.Where(other => other != name).Select(other => name.AsSpan().CommonPrefixLength(other)).DefaultIfEmpty().Max();
+        var text = shared < MaxTextLength - 1 ? name : $"…{name[Math.Min(shared - (MaxTextLength / 2), name.Length - MaxTextLength + 1)..]}";
+        return text.Length <= MaxTextLength ? text : $"{text[..(MaxTextLength - 1)]}…";
+    }
 }

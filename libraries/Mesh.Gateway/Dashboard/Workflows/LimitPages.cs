@@ -31,7 +31,7 @@ internal static class LimitPages
         }
         catch (MeshException exception)
         {
-            return (model, WorkflowPages.ToError(exception));
+            return (model, PageErrors.From(exception));
         }
     }
 }

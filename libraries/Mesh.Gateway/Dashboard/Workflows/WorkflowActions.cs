@@ -1,112 +1,98 @@
-using Mesh.Gateway.Access;
+using System.Text.Json;
 using Mesh.Gateway.Dashboard.Access;
-using Mesh.Gateway.Http;
+using Mesh.Gateway.Dashboard.Forms;
 using Mesh.Workflows;
 
 namespace Mesh.Gateway.Dashboard.Workflows;
 
-/// <summary>
-/// Resumes, retries, cancels or terminates an instance. Asks before an action that cannot be undone, and audits each action before it
-/// begins.
-/// </summary>
+/// <summary>Resumes, retries, cancels or terminates an instance. Asks before an action that cannot be undone.</summary>
 internal static class WorkflowActions
 {
-    internal const string Path = "/workflows/action";
     internal const string Resume = "resume";
     internal const string Retry = "retry";
     internal const string Cancel = "cancel";
     internal const string Terminate = "terminate";
 
-    internal static void Map(IEndpointRouteBuilder app) => app.MapPost(Path, AnswerAsync);
+    /// <summary>Identifies the run of an instance. A key can be started again.</summary>
+    internal static string GetFingerprint(WorkflowStatus<JsonElement?> status) => Change.GetFingerprint(status.StartedAt?.UtcTicks);
 
-    private static async Task AnswerAsync(HttpContext context)
+    internal static void Map(IEndpointRouteBuilder app)
     {
-        if (await AntiforgeryForm.ValidateAndReadAsync(context) is not { } form)
-        {
-            return;
-        }
+        app.MapGet(OperatorPaths.WorkflowAction, ConfirmAsync);
+        app.MapForm(OperatorPaths.WorkflowAction, Parse);
+    }
 
-        var viewer = context.RequestServices.GetRequiredService<DashboardAccess>().Of(context.User);
-        if (!viewer.MayManageWorkflows)
-        {
-            GatewayAudit.Refused(context, "the caller does not have the scope mesh.operator");
-            await OperatorPage.ShowErrorAsync(context, "Access denied", new(
-                StatusCodes.Status403Forbidden,
-                "forbidden",
-                $"The instance was not changed. Use pbm workflows, or {viewer.OperatorHint}."));
-            return;
-        }
-
-        var request = new ActionModel(new($"{form["service"]}", $"{form["key"]}"), $"{form["verb"]}");
-        var operations = context.RequestServices.GetService<IWorkflowOperations>();
+    private static Task ConfirmAsync(HttpContext context)
+    {
+        var request = ActionModel.Parse(context.Request.Query);
+        var (operations, (service, key)) = (context.RequestServices.GetService<IWorkflowOperations>(), request.Address);
         if (operations is null || request.Error is not null)
         {
-            await OperatorPage.ShowErrorAsync(context, "Invalid request", request.Error ?? WorkflowPages.NoWorkflows);
-            return;
+            return OperatorPage.ShowErrorAsync(context, "Invalid request", request.Error ?? WorkflowPages.NoWorkflows);
         }
 
-        if (request.Verb != Resume && form["confirmed"] != "yes")
+        return OperatorPage.ShowAsync<ActionPage>(context, request.Address.Command, async aborted =>
         {
-            await OperatorPage.RenderAsync<ActionPage>(context, error: null, new() { ["Model"] = request });
-            return;
+            var (status, error) = await PageErrors.CatchAsync(
+                token => operations.GetStatusAsync(service, key, token), context.RequestServices.GetRequiredService<TimeProvider>(), aborted);
+            return (request with { Status = status }, status switch
+            {
+                { Phase: WorkflowPhase.NotStarted } => WorkflowPages.CreateNotFound(request.Address),
+                { EndedAt: not null } when request.Verb != Retry =>
+                    new(StatusCodes.Status409Conflict, "already-ended", $"The instance has ended: it is {status.Phase}."),
+                _ => error,
+            });
+        });
+    }
+
+    private static (Change?, PageError?) Parse(HttpContext context, IFormCollection form)
+    {
+        var request = ActionModel.Parse(context.Request.Query);
+        var (operations, (service, key)) = (context.RequestServices.GetService<IWorkflowOperations>(), request.Address);
+        if (operations is null || request.Error is not null)
+        {
+            return (null, request.Error ?? WorkflowPages.NoWorkflows);
         }
 
         var reason = request.Verb == Terminate && $"{form["reason"]}".Trim() is { Length: > 0 } text ? text : null;
-        if (await RunAuditedAsync(context, operations, request, reason) is { } error)
-        {
-            await OperatorPage.RenderAsync<ActionPage>(context, error, new() { ["Model"] = request });
-            return;
-        }
+        var command = $"workflows {request.Verb} {service} {key}" + (reason is null ? "" : $" --reason {reason}");
+        return (new(command, request.Address.Url, (_, token) => RunAsync(token)), null);
 
-        // After a redirect, reloading the page does not repeat the action.
-        context.Response.StatusCode = StatusCodes.Status303SeeOther;
-        context.Response.Headers.Location = RootPath.Of(context) + request.Address.Url;
-    }
-
-    private static async Task<PageError?> RunAuditedAsync(HttpContext context, IWorkflowOperations operations, ActionModel request, string? reason)
-    {
-        var (service, key) = request.Address;
-        var (action, auditError) = GatewayAudit.Begin(
-            context, $"workflows {request.Verb} {service} {key}" + (reason is null ? "" : $" --reason {reason}"));
-        if (action is null)
+        async Task<ChangeResult> RunAsync(CancellationToken cancellationToken)
         {
-            return new(
-                StatusCodes.Status503ServiceUnavailable, "not-audited", $"The instance was not changed, because the action cannot be audited: {auditError}");
-        }
-
-        PageError? error;
-        try
-        {
-            var status = await (request.Verb switch
+            var status = await operations.GetStatusAsync(service, key, cancellationToken);
+            if (status.Phase == WorkflowPhase.NotStarted)
             {
-                Resume => operations.ResumeAsync(service, key, context.RequestAborted),
-                Retry => operations.RetryAsync(service, key, context.RequestAborted),
-                Cancel => operations.CancelAsync(service, key, context.RequestAborted),
-                _ => operations.TerminateAsync(service, key, reason, context.RequestAborted),
-            });
-            error = status.Phase == WorkflowPhase.NotStarted ? WorkflowPages.CreateNotFound(request.Address) : null;
-        }
-        catch (MeshException exception)
-        {
-            error = WorkflowPages.ToError(exception);
-        }
-        catch (Exception exception)
-        {
-            action.End(exception is OperationCanceledException ? "unfinished" : "failed", exception.GetType().Name);
-            throw;
-        }
+                return ChangeResult.From(WorkflowPages.CreateNotFound(request.Address));
+            }
 
-        action.End(error is null ? "done" : "failed", error?.Code);
-        return error;
+            Change.ThrowUnless(GetFingerprint(status) == form["confirmed"], "the key was started again after the confirmation");
+            var (change, result) = request.Verb switch
+            {
+                Resume => (operations.ResumeAsync(service, key, cancellationToken), "Resumed the instance."),
+                Retry => (operations.RetryAsync(service, key, cancellationToken), "Retried the instance."),
+                Cancel => (operations.CancelAsync(service, key, cancellationToken), "Requested the cancellation of the instance."),
+                _ => (operations.TerminateAsync(service, key, reason, cancellationToken), "Terminated the instance."),
+            };
+            await change;
+            return new(new(result, []));
+        }
     }
 }
 
 /// <summary>An action that an operator has requested for an instance.</summary>
 internal sealed record ActionModel(InstanceAddress Address, string Verb)
 {
+    /// <summary>The status that the confirmation shows; null if it could not be read.</summary>
+    public WorkflowStatus<JsonElement?>? Status { get; init; }
+
+    public string Url => OperatorPaths.CreateUrl(OperatorPaths.WorkflowAction, ("service", Address.Service), ("key", Address.Key), ("verb", Verb));
+
     /// <summary>Why the request is invalid; null if it is valid.</summary>
     public PageError? Error => Verb is WorkflowActions.Resume or WorkflowActions.Retry
         or WorkflowActions.Cancel or WorkflowActions.Terminate
         ? Address.Error
         : new(StatusCodes.Status400BadRequest, "invalid-query", "The action must be resume, retry, cancel or terminate.");
+
+    public static ActionModel Parse(IQueryCollection query) => new(InstanceAddress.Parse(query), $"{query["verb"]}");
 }

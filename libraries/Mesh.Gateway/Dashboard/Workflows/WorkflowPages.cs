@@ -21,19 +21,6 @@ internal static class WorkflowPages
         app.MapGet(OperatorPaths.WorkflowLimit, LimitPages.ShowAsync);
     }
 
-    internal static PageError ToError(MeshException exception)
-    {
-        var status = exception switch
-        {
-            { Code: "unknown-workflow" or "unknown-limit" or "not-started" } => StatusCodes.Status404NotFound,
-            { Code: "already-ended" or "not-retryable" } => StatusCodes.Status409Conflict,
-            { Code: "index-not-ready" or "not-queryable" } => StatusCodes.Status503ServiceUnavailable,
-            { Code: "invalid-key" } or { Outcome: Outcome.Refused } => StatusCodes.Status400BadRequest,
-            _ => StatusCodes.Status503ServiceUnavailable,
-        };
-        return new(status, exception.Code, exception.Message);
-    }
-
     internal static PageError CreateNotFound(InstanceAddress address) => new(
         StatusCodes.Status404NotFound,
         "not-started",
@@ -56,8 +43,7 @@ internal static class WorkflowPages
     {
         var operations = context.RequestServices.GetService<IWorkflowOperations>();
         var work = context.RequestServices.GetService<IInstanceWork>();
-        var viewer = context.RequestServices.GetRequiredService<DashboardAccess>().Of(context.User);
-        var model = new InstanceModel(InstanceAddress.Parse(context.Request.Query), viewer.MayManageWorkflows);
+        var model = new InstanceModel(InstanceAddress.Parse(context.Request.Query), Viewer.Of(context).MayManageBackground);
         return OperatorPage.ShowAsync<InstancePage>(context, model.Address.Command, token => ReadInstanceAsync(operations, work, model, token));
     }
 
@@ -92,7 +78,7 @@ internal static class WorkflowPages
         }
         catch (MeshException exception)
         {
-            return (model, ToError(exception));
+            return (model, PageErrors.From(exception));
         }
     }
 
@@ -103,7 +89,7 @@ internal static class WorkflowPages
         var found = new Dictionary<string, BackgroundItem?>();
         foreach (var (key, info) in page.Items)
         {
-            if (work is not null && info.Phase == WorkflowPhase.Running)
+            if (work is not null && info.Phase is WorkflowPhase.Running or WorkflowPhase.Blocked)
             {
                 found[key] = await work.FindAsync(service, key, cancellationToken);
             }
@@ -134,7 +120,8 @@ internal static class WorkflowPages
                 return (model, CreateNotFound(model.Address));
             }
 
-            model = model with { Status = status };
+            var canRetry = status is { EndedAt: not null, Error: not null } && await operations.CanRetryAsync(service, key, cancellationToken);
+            model = model with { Status = status, CanRetry = canRetry };
             if (work is not null && status.Phase == WorkflowPhase.Running)
             {
                 model = model with { Item = await work.FindAsync(service, key, cancellationToken) };
@@ -148,7 +135,7 @@ internal static class WorkflowPages
         }
         catch (MeshException exception)
         {
-            return (model, ToError(exception));
+            return (model, PageErrors.From(exception));
         }
     }
 }
@@ -165,7 +152,7 @@ internal sealed record InstanceListModel(InstanceListAddress Address, IReadOnlyL
 
     public MeshQueryPage<WorkflowInfo>? Instances { get; init; }
 
-    /// <summary>The finer states of the instances in the phase Running, by key.</summary>
+    /// <summary>The finer states of the instances that have not ended, by key.</summary>
     public Dictionary<string, BackgroundItem?> Items { get; init; } = [];
 }
 
@@ -180,4 +167,6 @@ internal sealed record InstanceModel(InstanceAddress Address, bool MayManage)
     public IReadOnlyList<WorkflowEvent>? History { get; init; }
 
     public bool HasMoreHistory { get; init; }
+
+    public bool CanRetry { get; init; }
 }

@@ -1,11 +1,12 @@
-using Mesh.Gateway.Dashboard.Access;
+namespace Mesh.Gateway.Dashboard.Access;
 
-namespace Mesh.Gateway.Dashboard.Background;
-
-/// <summary>The errors of the pages for background work.</summary>
-internal static class WorkPageErrors
+/// <summary>The errors of the pages and forms for operators.</summary>
+internal static class PageErrors
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(15);
+
+    public static PageError Unexpected { get; } = new(
+        StatusCodes.Status500InternalServerError, "unexpected", "The request has failed unexpectedly. The log of the node has the cause.");
 
     public static PageError NoStore { get; } = new(
         StatusCodes.Status503ServiceUnavailable, "no-store", "This node has no store. Open the dashboard of a node that stores state.");
@@ -34,13 +35,15 @@ internal static class WorkPageErrors
         }
     }
 
-    private static PageError From(MeshException exception)
+    public static PageError From(MeshException exception)
     {
         var status = exception switch
         {
-            { Code: "unknown-name" or "unknown-service" or "unknown-limit" or "unknown-schedule" } => StatusCodes.Status404NotFound,
-            { Code: "not-pausable" or "still-running" } => StatusCodes.Status409Conflict,
-            { Code: "bad-arguments" or "invalid-query" or "invalid-key" } => StatusCodes.Status400BadRequest,
+            { Code: "unknown-name" or "unknown-service" or "unknown-limit" or "unknown-schedule" or "unknown-workflow" or "not-started" } =>
+                StatusCodes.Status404NotFound,
+            { Code: "changed" or "already-ended" or "not-retryable" or "not-pausable" or "still-running" } => StatusCodes.Status409Conflict,
+            { Code: "no-store" or "store-unavailable" or "index-not-ready" or "not-queryable" } => StatusCodes.Status503ServiceUnavailable,
+            { Code: "bad-arguments" or "invalid-query" or "invalid-key" } or { Outcome: Outcome.Refused } => StatusCodes.Status400BadRequest,
             _ => StatusCodes.Status503ServiceUnavailable,
         };
         return new(status, exception.Code, exception.Message);

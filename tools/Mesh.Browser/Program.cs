@@ -1,7 +1,15 @@
+using System.Text.Json;
+using Mesh.Browser.Samples;
 using Mesh.Browser.Scenarios;
 using Mesh.Browser.Views;
 using Mesh.Tests.Support;
 using Microsoft.Playwright;
+
+if (args is ["replica", var description]) // a replica that a scenario can kill
+{
+    await JsonSerializer.Deserialize<ReplicaApp>(description)!.Build(BalancedReplicas.AddEverything, new()).RunAsync();
+    return 0;
+}
 
 using var playwright = await Playwright.CreateAsync();
 await using var browser = await Chromium.LaunchAsync(playwright);
@@ -25,7 +33,10 @@ switch (args)
         }
 
         await LoadBalancerScenario.RunAsync(browser, report);
+        await FormScenario.RunAsync(browser, report);
         await LiveNodesScenario.RunAsync(browser, report);
+        await SeedOutageScenario.RunAsync(browser, report);
+        await ReplicaOutageScenario.RunAsync(browser, report);
         report.Tell();
         return report.ExitCode;
     case ["state", var folder]:
@@ -56,6 +67,17 @@ switch (args)
         await LoadBalancerScenario.RunAsync(browser, ofBalanced, folder);
         ofBalanced.Tell();
         return ofBalanced.ExitCode;
+    case ["forms", var folder]:
+        var ofForms = new Report();
+        await FormScenario.RunAsync(browser, ofForms, folder);
+        ofForms.Tell();
+        return ofForms.ExitCode;
+    case ["outages"]:
+        var ofOutages = new Report();
+        await SeedOutageScenario.RunAsync(browser, ofOutages);
+        await ReplicaOutageScenario.RunAsync(browser, ofOutages);
+        ofOutages.Tell();
+        return ofOutages.ExitCode;
     case ["shop", var project]:
         var ofShop = new Report();
         await LiveOrdersScenario.RunAsync(browser, ofShop, Path.GetFullPath(project));
@@ -64,6 +86,6 @@ switch (args)
     default:
         Console.Error.WriteLine(
             "usage: run | failover-screenshot FOLDER | background-screenshots FOLDER MINUTES | state FOLDER | workflows FOLDER"
-            + " | background FOLDER | balanced FOLDER | shop PROJECT-FOLDER");
+            + " | background FOLDER | balanced FOLDER | forms FOLDER | outages | shop PROJECT-FOLDER");
         return 64;
 }

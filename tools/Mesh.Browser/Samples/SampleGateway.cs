@@ -87,6 +87,7 @@ internal sealed class SampleGateway : IAsyncDisposable
         builder.Services.AddSingleton(new TokenStore(options.Tokens));
         builder.Services.AddSingleton<IMeshState>(new SampleState(() => _source.Latest));
         builder.Services.AddSingleton<IClusterSnapshotSource>(_source);
+        builder.Services.AddSingleton<INodeQueryClient>(new RecordingQueryClient());
         builder.Services.AddSingleton(new Deployment(config)).AddSingleton<NodeModules>();
         builder.Services.AddMeshGateway(gateway);
         var app = builder.Build();

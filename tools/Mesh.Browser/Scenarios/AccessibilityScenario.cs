@@ -37,6 +37,7 @@ internal static class AccessibilityScenario
         await report.CheckAsync("a node is chosen on the ring with the keyboard alone", () => ChooseByKeyboardAsync(browser, three));
         await report.CheckAsync("without a script the page shows a moment and answers by an address", () => WithoutScriptAsync(browser, three));
         await report.CheckAsync("what an address brings along is only text", () => OnlyTextAsync(browser, three));
+        await report.CheckAsync("an empty key, an empty node name and a leading space are pointed out", () => OddInputAsync(browser, three));
         await report.CheckAsync("chosen colours are remembered", () => ThemeAsync(browser, three));
         await report.CheckAsync("nothing is cut off on a telephone", () => NarrowAsync(browser, three));
     }
@@ -68,6 +69,7 @@ internal static class AccessibilityScenario
         await page.Keyboard.PressAsync("Tab");
         CheckFailedException.ThrowUnless(await FocusedAsync(page) == "Skip to the content", "the first stop is no skip link");
         await page.Keyboard.PressAsync("Enter");
+        CheckFailedException.ThrowUnless(await page.EvaluateAsync<string>("() => document.activeElement.id") == "content", "the skip link leaves the focus");
         var stops = await TabToAsync(page, "document.activeElement.id === 'key'");
         await page.Keyboard.TypeAsync("customer-42");
         await page.Keyboard.PressAsync("Enter");
@@ -109,6 +111,22 @@ internal static class AccessibilityScenario
         CheckFailedException.ThrowUnless(found == 0, $"{found} elements came from the address");
         CheckFailedException.ThrowUnless(
             (await view.Page.Locator("#key-answer").InnerTextAsync()).Contains(Payload, StringComparison.Ordinal), "the key is not shown as it is");
+        return await LiveNodesScenario.QuietAsync(view);
+    }
+
+    private static async Task<string> OddInputAsync(IBrowser browser, SampleGateway gateway)
+    {
+        await using var view = await ObservedPage.OpenAsync(browser);
+        var page = view.Page;
+        await LiveAsync(page, gateway.Address);
+        await page.Locator(".key button").ClickAsync();
+        await page.GetByText("The key is empty").WaitForAsync();
+        await page.Locator(".plan button").ClickAsync();
+        await page.GetByText("a node name must be").WaitForAsync();
+        await page.Locator("#key").FillAsync(" anna");
+        await page.Keyboard.PressAsync("Enter");
+        await page.GetByText("begins or ends with white space").WaitForAsync();
+        await page.Locator("#picture", new() { HasText = "UTC" }).WaitForAsync();
         return await LiveNodesScenario.QuietAsync(view);
     }
 

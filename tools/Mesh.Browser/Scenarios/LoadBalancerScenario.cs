@@ -28,7 +28,7 @@ internal sealed class LoadBalancerScenario(BalancedReplicas replicas, ObservedPa
         await replicas.StartAsync();
         await using var view = await ObservedPage.OpenAsync(browser);
         var scenario = new LoadBalancerScenario(replicas, view, screenshotFolder);
-        await report.CheckAsync("round robin: the application's login leads to a live page", scenario.SignInAsync);
+        await report.CheckAsync("round robin: a login with OpenID Connect through TLS leads to a live page", scenario.SignInAsync);
         await report.CheckAsync("round robin: an operator finds yesterday's job without its ID", scenario.FindAsync);
         await report.CheckAsync("round robin: an operator retries a failed job, and sees the result", scenario.RetryAsync);
         await report.CheckAsync("round robin: an operator cancels a running job, and sees the result", scenario.CancelAsync);
@@ -99,7 +99,7 @@ internal sealed class LoadBalancerScenario(BalancedReplicas replicas, ObservedPa
 
         await OpenListAsync("1 running in billing");
         await ClickAsync(AriaRole.Link, export);
-        await ClickAsync(AriaRole.Button, "Cancel…");
+        await ClickAsync(AriaRole.Link, "Cancel…");
         await ClickAsync(AriaRole.Button, "Cancel the job");
         await Page.GetByText("Canceled the job.", new() { Exact = true }).WaitForAsync();
         await CheckPageAsync("canceled");

@@ -31,7 +31,7 @@ internal static class SignInScenario
         await report.CheckAsync("a token that is withdrawn ends the open page within 3 s", async () =>
         {
             gateway.Withdraw("reader");
-            await page.WaitForURLAsync("**/sign-in", new() { Timeout = 3_000 });
+            await page.WaitForURLAsync("**/sign-in?*", new() { Timeout = 3_000 });
             return "";
         });
         await report.CheckAsync("and the console had nothing to complain of", () => LiveNodesScenario.QuietAsync(view));
@@ -41,9 +41,30 @@ internal static class SignInScenario
             await page.Keyboard.PressAsync("Enter");
             await page.Locator("#picture").WaitForAsync(); // navigating earlier would interrupt the sign-in
             await AccessibilityScenario.LiveAsync(page, gateway.Address);
-            await page.GetByRole(AriaRole.Button, new() { Name = "Drain node2" }).ClickAsync();
-            await page.GetByRole(AriaRole.Heading, new() { Name = "Drain" }).WaitForAsync();
+            await page.GetByRole(AriaRole.Link, new() { Name = "Drain node2" }).ClickAsync();
+            await page.GetByRole(AriaRole.Heading, new() { Name = "Drain node2?" }).WaitForAsync();
             return (await page.Locator("h1").InnerTextAsync()).Trim();
+        });
+        await report.CheckAsync("a link from another site opens its page, and the form in an open tab still works", async () =>
+        {
+            await using var site = new LoginProvider();
+            await site.StartAsync();
+            var tab = await page.Context.NewPageAsync();
+            await tab.GotoAsync(site.GetAlertUrl(new(gateway.Address, "drain?node=node3")));
+            await tab.GetByRole(AriaRole.Link).ClickAsync();
+            await tab.GetByRole(AriaRole.Heading, new() { Name = "Drain node3?" }).WaitForAsync();
+            await page.GetByRole(AriaRole.Button, new() { Name = "Drain node2" }).ClickAsync();
+            await page.GetByText("node2 is draining").WaitForAsync();
+            return "";
+        });
+        await report.CheckAsync("signing out ends the live page in another tab", async () =>
+        {
+            var tab = await page.Context.NewPageAsync();
+            await AccessibilityScenario.LiveAsync(tab, new(gateway.Address, "?key=k"));
+            await page.GetByRole(AriaRole.Button, new() { Name = "Sign out" }).ClickAsync();
+            await tab.Locator("#token").WaitForAsync();
+            CheckFailedException.ThrowUnless(tab.Url.EndsWith("key%3Dk", StringComparison.Ordinal), $"the target is lost: {tab.Url}");
+            return "";
         });
     }
 }

@@ -85,7 +85,7 @@ internal static class WorkflowScenario
         await ClickAsync(AriaRole.Link, "Workflows");
         await ClickAsync(AriaRole.Link, "Blocked 1");
         await ClickAsync(AriaRole.Link, OddKey);
-        await ClickAsync(AriaRole.Button, "Terminate…");
+        await ClickAsync(AriaRole.Link, "Terminate…");
         await page.GetByLabel("Reason").FillAsync("refunded by hand");
         await CheckPageAsync(page, 1440, screenshot);
         await ClickAsync(AriaRole.Button, "Terminate the instance");

@@ -26,6 +26,7 @@ internal sealed class ObservedPage : IAsyncDisposable
             ViewportSize = new() { Width = width, Height = height },
             ColorScheme = dark ? ColorScheme.Dark : ColorScheme.Light,
             JavaScriptEnabled = script,
+            IgnoreHTTPSErrors = true, // the proxy of the replicas has a self-signed certificate
             ReducedMotion = ReducedMotion.Reduce,
         });
         var view = new ObservedPage(context, await context.NewPageAsync());

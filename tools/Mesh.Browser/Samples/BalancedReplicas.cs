@@ -174,7 +174,7 @@ internal sealed class BalancedReplicas(Action<MeshBuilder> addServices, string n
 
     private async Task ForwardAsync(HttpContext context)
     {
-        if (BlocksWebSockets && context.Request.Headers.Upgrade == "websocket")
+        if (BlocksWebSockets && (context.Request.Headers.Upgrade == "websocket" || HttpMethods.IsConnect(context.Request.Method))) // HTTP/1.1 or 2
         {
             context.Response.StatusCode = StatusCodes.Status400BadRequest;
             return;

@@ -9,8 +9,6 @@ namespace Mesh.Browser.Scenarios;
 /// <summary>What the dashboard of three seed nodes says while one stops, restarts and is killed, and when the quorum is lost.</summary>
 internal sealed class SeedOutageScenario(RealCluster cluster, IPage page, HttpClient http)
 {
-    private const string AccessLogLine = "anna - - [01/Jan/2026:00:00:00 +0000] \"GET / HTTP/1.1\" 200 1 \"-\" \"-\"";
-
     private Uri Gateway => cluster.Nodes[0].Gateway;
 
     internal static async Task RunAsync(IBrowser browser, Report report)
@@ -51,9 +49,8 @@ internal sealed class SeedOutageScenario(RealCluster cluster, IPage page, HttpCl
         var before = await ListEventsAsync();
         cluster.Nodes[2].Start();
         await WaitForHeadlineAsync("All 3 nodes are healthy.");
-        await Waiting.UntilAsync(async () => await page.Locator(".timeline li", new() { HasText = "node3 has joined" }).First.InnerTextAsync() is var text
-            && text.Contains("node1, node2 and node3", StringComparison.Ordinal));
-        await Task.Delay(TimeSpan.FromSeconds(3)); // further events must not come
+        await Waiting.UntilAsync(async () => (await ListEventsAsync()).SkipLast(before.Length).Contains("up node3"));
+        await Task.Delay(TimeSpan.FromSeconds(5)); // further events must not come
         var after = await ListEventsAsync();
         var added = after[..^before.Length];
         CheckFailedException.ThrowUnless(
@@ -94,7 +91,9 @@ internal sealed class SeedOutageScenario(RealCluster cluster, IPage page, HttpCl
     {
         var agreement = await AskForKeyOfAsync("node3");
         await cluster.Nodes[2].KillAsync();
-        var during = await agreement.CheckAsync("node3 is ", "keys of node3 wait");
+
+        // The key is stored, so it waits only a moment, until another node stands in for its owner.
+        var during = await agreement.CheckAsync("node3 is ", null);
         return $"{during}; then {await agreement.CheckAsync("node3 is removed", null)}";
     }
 
@@ -133,8 +132,10 @@ internal sealed class SeedOutageScenario(RealCluster cluster, IPage page, HttpCl
 
     private async Task<bool> IsAnsweredAsync(string key)
     {
+        var line = $"{key} - - [01/Jan/2026:00:00:00 +0000] \"GET / HTTP/1.1\" 200 1 \"-\" \"-\"";
         using var response = await SendAsync(
-            new(HttpMethod.Post, new Uri(Gateway, $"v1/services/sessions/{key}")) { Content = new StringContent(AccessLogLine) }, DashboardGateway.Invoker);
+            new(HttpMethod.Post, new Uri(Gateway, $"v1/services/sessions/{key}")) { Content = new StringContent(line) }, DashboardGateway.Invoker);
+        CheckFailedException.ThrowUnless((int)response.StatusCode is 200 or 503 or 504, await response.Content.ReadAsStringAsync());
         return response.IsSuccessStatusCode;
     }
 
@@ -143,7 +144,6 @@ internal sealed class SeedOutageScenario(RealCluster cluster, IPage page, HttpCl
         using (request)
         {
             request.Headers.Authorization = new("Bearer", token);
-            request.Headers.Add("Mesh-Deadline-Ms", "1000");
             return await http.SendAsync(request);
         }
     }

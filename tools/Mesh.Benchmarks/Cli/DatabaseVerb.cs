@@ -67,10 +67,10 @@ internal sealed class DatabaseVerb
         "outbox-rows",
         "A row and a message in one transaction, until the handler has stored a row, beside Wolverine.",
         new(
-            "A handler that stores a row", [MeshContender.OutboxRows, MeshContender.OutboxState, WolverineContender.Rows], "1,8,64", Nodes: 1,
-            KeyCount: 1_000)
+            "A handler that stores a row", [MeshContender.OutboxRows, WolverineContender.Rows, MeshContender.OutboxState, WolverineContender.State],
+            "1,8,64", Nodes: 1, KeyCount: 1_000)
         {
-            Note = "- request: saves a row and a message with a pooled DbContext; ends when the handler's row is committed, or its state is set",
+            Note = "- request: saves a row and a message with a pooled DbContext; ends after the handler's commit, or for the `state` contenders before it",
         });
 
     /// <summary><c>outbox-replicas</c>: both comparisons on three nodes, with default settings.</summary>
@@ -81,7 +81,7 @@ internal sealed class DatabaseVerb
             "A row and a message on three nodes",
             [
                 MeshContender.DefaultOutbox, MeshContender.DefaultOutboxJobs, WolverineContender.DefaultOutbox, MeshContender.DefaultOutboxState,
-                WolverineContender.DefaultRows,
+                WolverineContender.DefaultState,
             ],
             "1,64",
             Plan.Nodes,

@@ -498,7 +498,7 @@ internal sealed class MeshContender : IContender
         builder.Logging.SetMinimumLevel(LogLevel.None);
         if (ConfigureDb is { } configureDb)
         {
-            var connectionString = HasDefaultPool ? ClusterDatabase.ConnectionTo(place) : OrdersDb.GetConnectionString(place);
+            var connectionString = HasDefaultPool ? ClusterDatabase.ConnectionTo(place) : OrdersDb.Tune(ClusterDatabase.ConnectionTo(place));
             builder.Services.AddDbContextPool<OrdersDb>(options => configureDb(options.UseNpgsql(connectionString)));
             builder.Services.AddScoped<CommitReport>();
         }

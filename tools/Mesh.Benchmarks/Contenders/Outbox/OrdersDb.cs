@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Mesh.Benchmarks.Contenders.Postgres;
 using Mesh.Benchmarks.Contenders.Typed;
 using Microsoft.EntityFrameworkCore;
 
@@ -15,9 +14,8 @@ internal sealed class OrdersDb(DbContextOptions<OrdersDb> options) : DbContext(o
         create table states ("Id" text primary key, "Json" text not null)
         """;
 
-    /// <summary>The connection string of the application, with the settings of docs/guides/ef-core.md.</summary>
-    internal static string GetConnectionString(ContenderPlace place) =>
-        $"{ClusterDatabase.ConnectionTo(place)};Maximum Pool Size={MaxConnections};Max Auto Prepare=20";
+    /// <summary>Adds the settings of docs/guides/ef-core.md to a connection string.</summary>
+    internal static string Tune(string connectionString) => $"{connectionString};Maximum Pool Size={MaxConnections};Max Auto Prepare=20";
 
     /// <summary>Adds a row, which the next save inserts.</summary>
     internal void AddOrder(Order order) => Add(new OrderRow(Guid.CreateVersion7(), order.Customer, order.Article, order.Count));

@@ -31,7 +31,9 @@ internal sealed class PlainEfContender(bool readsFirst) : IContender
     /// <inheritdoc/>
     public Task<IContenderNode> StartAsync(ContenderPlace place, CancellationToken cancellation) =>
         Task.FromResult<IContenderNode>(new PlainNode(
-            new ServiceCollection().AddDbContextPool<OrdersDb>(db => db.UseNpgsql(OrdersDb.GetConnectionString(place))).BuildServiceProvider(),
+            new ServiceCollection()
+                .AddDbContextPool<OrdersDb>(db => db.UseNpgsql(OrdersDb.Tune(ClusterDatabase.ConnectionTo(place))))
+                .BuildServiceProvider(),
             readsFirst));
 
     private sealed class PlainNode(ServiceProvider services, bool readsFirst) : IContenderNode

@@ -1,48 +1,47 @@
-using JasperFx.CodeGeneration;
+using System.Diagnostics;
+using System.Reflection;
+using System.Runtime.Loader;
 using Mesh.Benchmarks.Contenders.Postgres;
-using Microsoft.EntityFrameworkCore;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
-using Wolverine;
-using Wolverine.EntityFrameworkCore;
-using Wolverine.EntityFrameworkCore.Internals;
-using Wolverine.Persistence;
-using Wolverine.Postgresql;
-using Wolverine.Runtime;
-using Wolverine.Runtime.Handlers;
 
 namespace Mesh.Benchmarks.Contenders.Outbox;
 
-/// <summary>Wolverine's EF Core outbox with a durable local queue.</summary>
+/// <summary>Wolverine's EF Core outbox with a durable local queue, from the project <c>Mesh.Benchmarks.Wolverine</c>.</summary>
 /// <param name="name">The contender's name.</param>
-/// <param name="mode">How the handler stores a row; null for an empty handler.</param>
+/// <param name="mode">The transaction mode in which the handler stores a row; null for an empty handler.</param>
 /// <param name="hasDefaults">Whether the queue, the durability mode and the connections have their default settings.</param>
-internal sealed class WolverineContender(string name, TransactionMiddlewareMode? mode, bool hasDefaults = false) : IContender
+/// <param name="endsBeforeCommit">Whether a request ends when the handler has added its row, as it does with a key's state.</param>
+internal sealed class WolverineContender(string name, string? mode, bool hasDefaults = false, bool endsBeforeCommit = false) : IContender
 {
-    internal const string Schema = "wolverine";
+    private static readonly string Folder = Path.Combine(AppContext.BaseDirectory, "wolverine");
+
+    private delegate Task<(Func<ValueTask> Send, Func<Task> Stop)> StartApp(
+        string connectionString, string? mode, bool hasDefaults, bool endsBeforeCommit, TimeSpan timeout);
 
     internal static WolverineContender Outbox { get; } = new("wolverine", mode: null);
 
     /// <summary>Wolverine's default: the handler's row and the end of its message are one transaction, as in Mesh.</summary>
-    internal static WolverineContender Rows { get; } = new("wolverine-rows", TransactionMiddlewareMode.Eager);
+    internal static WolverineContender Rows { get; } = new("wolverine-rows", "Eager");
 
     /// <summary>The handler's row is committed by itself, so a crash can store it twice.</summary>
-    internal static WolverineContender LightweightRows { get; } = new("wolverine-rows-lightweight", TransactionMiddlewareMode.Lightweight);
+    internal static WolverineContender LightweightRows { get; } = new("wolverine-rows-lightweight", "Lightweight");
 
     internal static WolverineContender DefaultOutbox { get; } = new("wolverine-default", mode: null, hasDefaults: true);
 
-    internal static WolverineContender DefaultRows { get; } = new("wolverine-rows-default", TransactionMiddlewareMode.Eager, hasDefaults: true);
+    internal static WolverineContender State { get; } = new("wolverine-state", "Eager", endsBeforeCommit: true);
+
+    internal static WolverineContender DefaultState { get; } = new("wolverine-state-default", "Eager", hasDefaults: true, endsBeforeCommit: true);
 
     /// <inheritdoc/>
     public string Name => name;
 
     /// <inheritdoc/>
     public string Description =>
-        $"Wolverine {Versions.Of<WolverineOptions>()}, IDbContextOutbox with envelopes mapped in the DbContext, a durable local queue with "
+        $"Wolverine {GetVersion("Wolverine")} on Npgsql {GetVersion("Npgsql")}, IDbContextOutbox with envelopes mapped in the DbContext, "
+        + "a durable local queue with "
         + (hasDefaults ? "default settings, Balanced mode" : $"{OrdersDb.MaxConnections} parallel messages, Solo mode, prepared statements")
         + ", a precompiled handler, no telemetry, pooled contexts"
-        + (mode is null ? "" : $"; the handler inserts a row in the transaction mode {mode}");
+        + (mode is null ? "" : $"; the handler inserts a row in the transaction mode {mode}")
+        + (endsBeforeCommit ? "; a request ends before that commit" : "");
 
     /// <inheritdoc/>
     public IDisposable Prepare(ContenderPlace place) => new ClusterDatabase(place, OrdersDb.Tables);
@@ -50,68 +49,35 @@ internal sealed class WolverineContender(string name, TransactionMiddlewareMode?
     /// <inheritdoc/>
     public async Task<IContenderNode> StartAsync(ContenderPlace place, CancellationToken cancellation)
     {
-        var builder = Host.CreateEmptyApplicationBuilder(null);
-        builder.Logging.SetMinimumLevel(LogLevel.None);
-        var handler = new OrderPlacedHandler(mode);
-        var connectionString = hasDefaults ? ClusterDatabase.ConnectionTo(place) : OrdersDb.GetConnectionString(place);
-        builder.Services.AddWolverine(ExtensionDiscovery.ManualOnly, options => Configure(options, connectionString, handler));
-        var host = builder.Build();
-        handler.Services = host.Services;
-        await host.StartAsync(cancellation);
-        return new WolverineNode(host, place);
+        var path = Path.Combine(Folder, "Mesh.Benchmarks.Wolverine.dll");
+        var start = new OwnDependencies(new(path)).LoadFromAssemblyPath(path)
+            .GetType("Mesh.Benchmarks.Wolverine.WolverineApp", throwOnError: true)!.GetMethod("StartAsync")!.CreateDelegate<StartApp>();
+        var database = ClusterDatabase.ConnectionTo(place);
+        var (send, stop) = await start(hasDefaults ? database : OrdersDb.Tune(database), mode, hasDefaults, endsBeforeCommit, place.Timeout)
+            .WaitAsync(cancellation);
+        return new WolverineNode(send, stop);
     }
 
-    private void Configure(WolverineOptions options, string connectionString, OrderPlacedHandler handler)
+    private static string GetVersion(string assembly) =>
+        FileVersionInfo.GetVersionInfo(Path.Combine(Folder, $"{assembly}.dll")).ProductVersion!.Split('+')[0];
+
+    private sealed class OwnDependencies(AssemblyDependencyResolver resolver) : AssemblyLoadContext
     {
-        options.Durability.Mode = hasDefaults ? DurabilityMode.Balanced : DurabilityMode.Solo;
-
-        // Like Mesh's store, Wolverine's store has its own connections, which are not reset.
-        options.PersistMessagesWithPostgresql(hasDefaults ? connectionString : $"{connectionString};No Reset On Close=true", Schema);
-
-        // Wolverine's registration keeps the pool, and lets EF Core insert the row and the envelope in one batch.
-        options.Services.AddDbContextPool<OrdersDb>(db => db.UseNpgsql(connectionString));
-        options.Services.AddDbContextWithWolverineIntegration<OrdersDb>(_ => { }, Schema);
-
-        // A handler of this kind is what Wolverine's code generation produces, so the benchmarks need no compiler at run time.
-        options.CodeGeneration.TypeLoadMode = TypeLoadMode.Static;
-        options.Discovery.DisableConventionalDiscovery();
-        options.AddMessageHandler(handler);
-
-        var queue = options.PublishMessage<OrderPlaced>().ToLocalQueue("orders").UseDurableInbox().TelemetryEnabled(false);
-        if (!hasDefaults)
-        {
-            queue.MaximumParallelMessages(OrdersDb.MaxConnections); // five parallel messages would wait for the database most of the time
-        }
+        protected override Assembly? Load(AssemblyName assemblyName) =>
+            resolver.ResolveAssemblyToPath(assemblyName) is { } path ? LoadFromAssemblyPath(path) : null;
     }
 
-    /// <summary>Has the steps that Wolverine generates for its transactional middleware.</summary>
-    private sealed class OrderPlacedHandler(TransactionMiddlewareMode? mode) : MessageHandler<OrderPlaced>
+    /// <summary>Wolverine's queue does not use the keys.</summary>
+    private sealed class WolverineNode(Func<ValueTask> send, Func<Task> stop) : IContenderNode
     {
-        public IServiceProvider Services { get; set; } = null!;
+        public Task ReadyAsync(CancellationToken cancellation) => Task.CompletedTask;
 
-        protected override async Task HandleAsync(OrderPlaced message, MessageContext context, CancellationToken cancellation)
+        public async ValueTask<bool> EchoAsync(string key, byte[] payload)
         {
-            if (mode is not null)
-            {
-                await using var scope = Services.CreateAsyncScope();
-                var db = scope.ServiceProvider.GetRequiredService<OrdersDb>();
-                db.AddOrder(message.Order);
-                await (mode == TransactionMiddlewareMode.Eager
-                    ? CommitAsync(db, context, cancellation)
-                    : db.SaveChangesAsync(cancellation));
-            }
-
-            PendingMessages.OnHandled(message);
+            await send();
+            return true;
         }
 
-        private static async Task CommitAsync(OrdersDb db, MessageContext context, CancellationToken cancellation)
-        {
-            var transaction = new EfCoreEnvelopeTransaction(db, context);
-            await context.EnlistInOutboxAsync(transaction);
-            await db.Database.BeginTransactionAsync(cancellation);
-            db.Database.AutoSavepointsEnabled = false; // saves a round trip, as in Mesh's final save
-            await db.SaveChangesAsync(cancellation);
-            await transaction.CommitAsync(cancellation);
-        }
+        public ValueTask DisposeAsync() => new(stop());
     }
 }

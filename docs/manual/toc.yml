@@ -34,8 +34,6 @@
     href: ../guides/queries.md
   - name: Timers, live objects and hooks
     href: ../guides/timers.md
-  - name: Streams
-    href: ../guides/streams.md
   - name: Errors and retries
     href: ../guides/errors-and-retries.md
   - name: Serialization

@@ -110,10 +110,6 @@
     href: ../operations/postgresql.md
   - name: Capacity
     href: ../operations/capacity.md
-  - name: Routine tasks
-    href: ../operations/routine-tasks.md
-  - name: Rolling upgrades
-    href: ../operations/rolling-upgrades.md
   - name: Upgrade guide
     href: ../releases/README.md
     items:

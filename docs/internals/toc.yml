@@ -4,6 +4,8 @@
   href: walkthroughs.md
 - name: Common changes
   href: common-changes.md
+- name: Operating rules
+  href: operating-rules.md
 - name: Fault tests
   href: faults.md
 - name: Actors of a node

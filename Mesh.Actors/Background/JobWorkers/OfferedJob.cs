@@ -26,7 +26,7 @@ internal sealed class OfferedJob(OutgoingMessage job, BackgroundSlots slots, Job
 
     /// <param name="stopping">Ends the search for a row whose insert has got no answer.</param>
     public RunOffer CreateOffer(CancellationToken stopping) =>
-        new(row => Queue(() => StartAsync(row)), () => Queue(() => RecoverAsync(stopping))) { LeaseUntil = _leaseEnd };
+        new(new RunMark.Lease(_leaseEnd), row => Queue(() => StartAsync(row)), () => Queue(() => RecoverAsync(stopping)));
 
     private void Queue(Func<Task> work) => WorkPool.Queue(run => _ = RunAsync(run), work, preferLocal: true);
 

@@ -93,7 +93,8 @@ internal sealed class AppendedMessages(DbContext context, List<OutgoingMessage> 
         {
             throw new InvalidOperationException(
                 $"The message '{messages[0].Method}' to '{messages[0].To.Service}' is stored, but the database has skipped the insert of the "
-                + "same save, for example in a trigger. For such inserts, set Database.AutoTransactionBehavior to Always.",
+                + "same save, because of a new trigger or of an interceptor. Further saves of this table have a transaction. If an interceptor "
+                + "skips inserts, set Database.AutoTransactionBehavior to Always.",
                 exception);
         }
     }

@@ -1,3 +1,4 @@
+using Mesh.EntityFrameworkCore.Tables;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.EntityFrameworkCore.Infrastructure;
@@ -10,7 +11,9 @@ namespace Mesh.EntityFrameworkCore.Outbox;
 /// <param name="rows">EF Core's batch; null if only the messages are left.</param>
 /// <param name="messages">The messages.</param>
 /// <param name="context">The context.</param>
-internal sealed class LastBatch(ModificationCommandBatch? rows, AppendedMessages messages, DbContext context) : ModificationCommandBatch
+/// <param name="tables">The tables whose inserts need a transaction.</param>
+internal sealed class LastBatch(ModificationCommandBatch? rows, AppendedMessages messages, DbContext context, SkippingTables tables)
+    : ModificationCommandBatch
 {
     public override IReadOnlyList<IReadOnlyModificationCommand> ModificationCommands => rows?.ModificationCommands ?? [];
 
@@ -35,6 +38,24 @@ internal sealed class LastBatch(ModificationCommandBatch? rows, AppendedMessages
 
     private async Task ExecuteAsync(IRelationalConnection connection, bool isAsync, CancellationToken cancellationToken)
     {
+        var mustBegin = ModificationCommands is [var only] && !RequiresTransaction
+            && connection.CurrentTransaction is null && ContextServices.FindAmbientTransaction(context) is null
+            && await tables.CanSkipAsync(connection, only, isAsync, cancellationToken).ConfigureAwait(false);
+        if (mustBegin && isAsync)
+        {
+            await using var transaction = await connection.BeginTransactionAsync(cancellationToken).ConfigureAwait(false);
+            await ExecuteCommandsAsync(connection, isAsync, cancellationToken).ConfigureAwait(false);
+            await transaction.CommitAsync(cancellationToken).ConfigureAwait(false);
+            return;
+        }
+
+        using var synchronous = mustBegin ? connection.BeginTransaction() : null;
+        await ExecuteCommandsAsync(connection, isAsync, cancellationToken).ConfigureAwait(false);
+        synchronous?.Commit();
+    }
+
+    private async Task ExecuteCommandsAsync(IRelationalConnection connection, bool isAsync, CancellationToken cancellationToken)
+    {
         messages.OnLastBatch();
         try
         {
@@ -54,6 +75,11 @@ internal sealed class LastBatch(ModificationCommandBatch? rows, AppendedMessages
         }
         catch (Exception exception)
         {
+            if (exception is DbUpdateConcurrencyException && !RequiresTransaction)
+            {
+                tables.OnSkipped(connection, ModificationCommands[0]);
+            }
+
             messages.OnFailed(exception);
             throw;
         }

@@ -6,7 +6,8 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Mesh.EntityFrameworkCore.Outbox;
 
 /// <summary>Keeps the messages of a save from EF Core's SQL generator, and lets the last batch of the save carry them.</summary>
-internal sealed class OutboxBatches(IServiceProvider services, OutboxInterceptor outbox, ICurrentDbContext current) : ICommandBatchPreparer
+internal sealed class OutboxBatches(IServiceProvider services, OutboxInterceptor outbox, ICurrentDbContext current, SkippingTables tables)
+    : ICommandBatchPreparer
 {
 #pragma warning disable EF1001 // The container supplies the arguments, so only the name of this type must stay the same.
     private static readonly ObjectFactory CreatePreparer =
@@ -45,12 +46,12 @@ internal sealed class OutboxBatches(IServiceProvider services, OutboxInterceptor
         {
             var isLast = !isAppended && !batch.AreMoreBatchesExpected;
             isAppended |= isLast;
-            yield return isLast ? new LastBatch(batch, messages, current.Context) : batch;
+            yield return isLast ? new LastBatch(batch, messages, current.Context, tables) : batch;
         }
 
         if (!isAppended)
         {
-            yield return new LastBatch(rows: null, messages, current.Context);
+            yield return new LastBatch(rows: null, messages, current.Context, tables);
         }
     }
 

@@ -18,6 +18,7 @@ internal sealed class OutboxOptionsExtension : IDbContextOptionsExtension
         services.AddSingleton<IConventionSetPlugin, OutboxModel>();
         services.AddSingleton<IInterceptor>(EnsureCreatedInterceptor.Instance);
         services.AddSingleton<ISingletonOptions>(new OutboxBatches.Check(services));
+        services.AddSingleton<SkippingTables>();
         services.AddScoped<ICommandBatchPreparer, OutboxBatches>();
         services.AddScoped<OutboxInterceptor>();
         services.AddScoped<IContextOutbox>(provider => provider.GetRequiredService<OutboxInterceptor>().Transactions);

@@ -1,4 +1,5 @@
 using System.Data.Common;
+using System.Diagnostics;
 using System.Globalization;
 using Npgsql;
 using NpgsqlTypes;
@@ -34,7 +35,7 @@ internal static class PostgresOutbox
     /// <param name="messages">The messages, with their IDs, in their order.</param>
     /// <param name="offer">Marks the only message of a command that commits by itself; null to mark none.</param>
     public static void Append(DbCommand command, OutboxAddress outbox, IReadOnlyList<OutgoingMessage> messages, RunOffer? offer) =>
-        command.CommandText += (offer?.Claim is null ? "" : UseIndexes)
+        command.CommandText += (offer?.Mark is RunMark.Take ? UseIndexes : "")
             + CreateInsert(new(command.Parameters, hasNames: true), outbox, messages, offer);
 
     /// <summary>Returns a message with a remedy if the view has caused an error; otherwise null.</summary>
@@ -90,9 +91,13 @@ internal static class PostgresOutbox
             return $"{insert}) values ({database}, {row})";
         }
 
-        var (columns, mark) = offer is { Claim: { } claim, TakenAt: { } takenAt }
-            ? ("claim, taken_at", $"{values.Add(NpgsqlDbType.Bigint, claim)}, {values.Add(NpgsqlDbType.TimestampTz, takenAt.UtcDateTime)}")
-            : ("lease_until", values.Add(NpgsqlDbType.TimestampTz, offer.LeaseUntil!.Value.UtcDateTime));
+        var (columns, mark) = offer.Mark switch
+        {
+            RunMark.Take take =>
+                ("claim, taken_at", $"{values.Add(NpgsqlDbType.Bigint, take.Claim)}, {values.Add(NpgsqlDbType.TimestampTz, take.At.UtcDateTime)}"),
+            RunMark.Lease lease => ("lease_until", values.Add(NpgsqlDbType.TimestampTz, lease.Until.UtcDateTime)),
+            _ => throw new UnreachableException(),
+        };
         return $"{insert}, {columns}) values ({database}, {row}, {mark}) returning seq as {MarkedColumn}";
     }
 

@@ -134,19 +134,47 @@ public sealed class SingleCommandTests(SharedPostgres postgres, PgBouncer pooler
         await AssertNothingIsStoredAsync();
     }
 
-    [PostgresFact]
-    public async Task Save_DatabaseSkipsTheRow_ReportsThatTheMessageIsStored()
+    [PostgresTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Save_TriggerSkipsTheRow_StoresNoMessage(bool isSynchronous)
     {
         await StartAsync();
         await AddTriggerAsync("trigger test before insert", "", "return null");
-        var (careful, careless) = (Prepare(isJob: false), Prepare(isJob: false));
-        careful.Database.AutoTransactionBehavior = AutoTransactionBehavior.Always;
+        var db = Prepare(isJob: false);
 
-        await Assert.ThrowsAsync<DbUpdateConcurrencyException>(() => careful.SaveChangesAsync());
+        await Assert.ThrowsAsync<DbUpdateConcurrencyException>(async () => _ = isSynchronous ? SaveSynchronously(db) : await db.SaveChangesAsync());
+
         await AssertNothingIsStoredAsync();
-        var error = await Assert.ThrowsAsync<InvalidOperationException>(() => careless.SaveChangesAsync());
+    }
 
-        Mentions.All(error.Message, "is stored", "Always");
+    [PostgresTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Save_TriggerKeepsTheRow_RunsTheWorkOnce(bool isSynchronous)
+    {
+        await StartAsync();
+        await AddTriggerAsync("trigger test before insert", "", "return new");
+        var db = Prepare(isJob: true);
+
+        Assert.Equal(2, isSynchronous ? SaveSynchronously(db) : await db.SaveChangesAsync());
+
+        await AssertRanOnceAsync(isJob: true);
+    }
+
+    [PostgresFact]
+    public async Task Save_TriggerIsNewerThanTheFirstSave_ReportsOneStoredMessageAndStoresNoFurtherOne()
+    {
+        await StartAsync();
+        await Prepare(isJob: false).SaveChangesAsync();
+        await AddTriggerAsync("trigger test before insert", "", "return null");
+
+        var error = await Assert.ThrowsAsync<InvalidOperationException>(() => Prepare(isJob: false).SaveChangesAsync());
+        await Assert.ThrowsAsync<DbUpdateConcurrencyException>(() => Prepare(isJob: false).SaveChangesAsync());
+
+        Mentions.All(error.Message, "is stored", "trigger");
+        await _app.Cluster.WaitUntilIdleAsync();
+        Assert.Equal("loaded relayed relayed", await _app.Cluster.Get<IJournal>("a").Show());
     }
 
     [PostgresFact]

@@ -82,7 +82,7 @@ public sealed class PostgresRunOfferTests(PostgresServer server) : StoreTest(new
     private async Task<bool> InsertAsync(NpgsqlConnection connection, long claim)
     {
         await using var command = connection.CreateCommand();
-        var offer = new RunOffer(_ => { }, () => { }) { Claim = claim, TakenAt = Now };
+        var offer = new RunOffer(new RunMark.Take(claim, Now), _ => { }, () => { });
         PostgresOutbox.Append(command, Store.Inbox.Outbox!, [new(Key("anna"), "add", Json("{}")) { Id = Guid.NewGuid() }], offer);
         await using var rows = await command.ExecuteReaderAsync();
         Assert.True(await rows.NextResultAsync() && await rows.ReadAsync());

@@ -35,7 +35,7 @@ internal sealed class LocalReceivers
             return null;
         }
 
-        return new(row => take.End(row is null ? [] : [row]), OnUnknown) { Claim = take.Claim, TakenAt = now };
+        return new(new RunMark.Take(take.Claim, now), row => take.End(row is null ? [] : [row]), OnUnknown);
 
         void OnUnknown()
         {

@@ -131,7 +131,7 @@ public sealed class WorkflowPageTests(WorkflowPageTests.Node node) : IClassFixtu
     }
 
     [Fact]
-    public async Task Cancel_OfAnInstanceThatHasJustCompleted_FailsAsInPbm()
+    public async Task Cancel_OfAnInstanceThatHasJustCompleted_FailsButPbmShowsTheStatus()
     {
         var delivery = await SampleWorkflow.StartAsync(node.Host, "late");
         var confirmation = await AskAsync("cancel", "late");
@@ -142,7 +142,7 @@ public sealed class WorkflowPageTests(WorkflowPageTests.Node node) : IClassFixtu
 
         Assert.Equal((HttpStatusCode.Conflict, "already-ended"), (result.Status, result.ErrorCode));
         Assert.Contains(("ops", "workflows cancel delivery late", "failed"), ReadAudit());
-        Mentions.All((await node.Host.RunPbmAsync("workflows", "cancel", "delivery", "late")).Error, "has ended: it is Completed");
+        Mentions.All(await node.Host.GetPbmOutputAsync("workflows", "cancel", "delivery", "late"), "Completed");
     }
 
     [Fact]

@@ -40,8 +40,8 @@ internal interface IWorkflowOperations
     /// <summary>Lets a blocked instance try again. Returns its status afterward.</summary>
     Task<WorkflowStatus<JsonElement?>> ResumeAsync(string service, string key, CancellationToken cancellationToken);
 
-    /// <summary>Cancels the token of the workflow's method. Returns the status afterward. Refuses an instance that has ended.</summary>
-    Task<WorkflowStatus<JsonElement?>> CancelAsync(string service, string key, CancellationToken cancellationToken);
+    /// <summary>Cancels the token of the workflow's method. Returns the status afterward, and whether it was too late for that.</summary>
+    Task<(WorkflowStatus<JsonElement?> Status, bool HadEnded)> CancelAsync(string service, string key, CancellationToken cancellationToken);
 
     /// <summary>Ends an instance without running its code. Returns its status afterward.</summary>
     Task<WorkflowStatus<JsonElement?>> TerminateAsync(string service, string key, string? reason, CancellationToken cancellationToken);

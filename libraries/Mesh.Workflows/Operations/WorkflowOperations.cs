@@ -83,21 +83,18 @@ internal sealed class WorkflowOperations(
     public Task<WorkflowStatus<JsonElement?>> ResumeAsync(string service, string key, CancellationToken cancellationToken) =>
         CallAsync<WorkflowStatus<JsonElement?>>(service, key, "$resume", new { }, isReadOnly: false, cancellationToken);
 
-    /// <remarks>For a caller, the cancellation of an instance that has ended succeeds. An operator must learn that it had no effect.</remarks>
-    public async Task<WorkflowStatus<JsonElement?>> CancelAsync(string service, string key, CancellationToken cancellationToken)
+    public async Task<(WorkflowStatus<JsonElement?> Status, bool HadEnded)> CancelAsync(
+        string service, string key, CancellationToken cancellationToken)
     {
         var status = await GetStatusAsync(service, key, cancellationToken).ConfigureAwait(false);
-        if (status.EndedAt is null)
+        if (status.EndedAt is not null)
         {
-            status = await CallAsync<WorkflowStatus<JsonElement?>>(service, key, "$cancel", new { }, isReadOnly: false, cancellationToken)
-                .ConfigureAwait(false);
-            if (status.EndedAt is null || status.IsCancellationRequested)
-            {
-                return status;
-            }
+            return (status, true);
         }
 
-        throw MeshException.Refused("already-ended", $"The workflow instance {NameSyntax.DescribeKey(service, key)} has ended: it is {status.Phase}.");
+        status = await CallAsync<WorkflowStatus<JsonElement?>>(service, key, "$cancel", new { }, isReadOnly: false, cancellationToken)
+            .ConfigureAwait(false);
+        return (status, status is { EndedAt: not null, IsCancellationRequested: false }); // it can end between the two calls
     }
 
     public Task<WorkflowStatus<JsonElement?>> TerminateAsync(string service, string key, string? reason, CancellationToken cancellationToken) =>

@@ -58,7 +58,7 @@ internal static class WorkflowPalette
         ChangeCommand(
             InstanceAction.Cancel,
             "Cancels an instance, whose code can then compensate.",
-            (operations, _) => operations.CancelAsync),
+            (operations, _) => async (service, key, token) => (await operations.CancelAsync(service, key, token).ConfigureAwait(false)).Status),
         ChangeCommand(InstanceAction.Resume, "Lets a blocked instance try again now.", (operations, _) => operations.ResumeAsync),
         ChangeCommand(
             InstanceAction.Terminate,

@@ -122,8 +122,7 @@ public sealed class AccessPathTests(SecuredApp app)
                 await operations.GetHistoryAsync("job", user.Key, after: 0, limit: 1, default);
                 await operations.ResumeAsync("job", user.Key, default);
                 await operations.TerminateAsync("job", user.Key, reason: null, default);
-                Assert.Equal(
-                    "already-ended", (await Assert.ThrowsAsync<MeshException>(() => operations.CancelAsync("job", user.Key, default))).Code);
+                await operations.CancelAsync("job", user.Key, default);
                 Assert.False(await operations.CanRetryAsync("job", user.Key, default));
                 await operations.ListRetryingAsync("job", user.Key, limit: 1, continuationToken: null, default);
                 Assert.Equal(

@@ -38,8 +38,7 @@ internal static class WorkflowActions
             return (request with { Status = status }, status switch
             {
                 { Phase: WorkflowPhase.NotStarted } => WorkflowPages.CreateNotFound(request.Address),
-                { EndedAt: not null } when request.Verb != Retry =>
-                    new(StatusCodes.Status409Conflict, "already-ended", $"The instance has ended: it is {status.Phase}."),
+                { EndedAt: not null } when request.Verb != Retry => CreateEnded(status),
                 _ => error,
             });
         });
@@ -67,17 +66,25 @@ internal static class WorkflowActions
             }
 
             Change.ThrowUnless(GetFingerprint(status) == form["confirmed"], "the key was started again after the confirmation");
+            if (request.Verb == Cancel)
+            {
+                var (after, hadEnded) = await operations.CancelAsync(service, key, cancellationToken);
+                return hadEnded ? ChangeResult.From(CreateEnded(after)) : new(new("Requested the cancellation of the instance.", []));
+            }
+
             var (change, result) = request.Verb switch
             {
                 Resume => (operations.ResumeAsync(service, key, cancellationToken), "Resumed the instance."),
                 Retry => (operations.RetryAsync(service, key, cancellationToken), "Retried the instance."),
-                Cancel => (operations.CancelAsync(service, key, cancellationToken), "Requested the cancellation of the instance."),
                 _ => (operations.TerminateAsync(service, key, reason, cancellationToken), "Terminated the instance."),
             };
             await change;
             return new(new(result, []));
         }
     }
+
+    private static PageError CreateEnded(WorkflowStatus<JsonElement?> status) =>
+        new(StatusCodes.Status409Conflict, "already-ended", $"The instance has ended: it is {status.Phase}.");
 }
 
 /// <summary>An action that an operator has requested for an instance.</summary>

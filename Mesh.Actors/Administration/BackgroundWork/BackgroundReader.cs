@@ -236,7 +236,10 @@ internal sealed class BackgroundReader(
         }
 
         return page.Select(entry => stored.Find(item => item.Id == entry.Item!.Id) is { } row
-            ? entry with { Item = entry.Item! with { Arguments = row.Arguments, CreatedAt = row.CreatedAt, Error = row.Error } }
+            ? entry with
+            {
+                Item = entry.Item! with { Arguments = row.Arguments, CreatedAt = row.CreatedAt, IsDelayed = row.IsDelayed, Error = row.Error },
+            }
             : entry);
     }
 

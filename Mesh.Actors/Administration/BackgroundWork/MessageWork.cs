@@ -133,8 +133,8 @@ internal sealed class MessageWork(WorkStore store, IMeshState state, PauseContro
             Arguments = Excerpts.FromValue(call.Arguments),
             FailedAttempts = message.Failures,
             Since = own switch { BackgroundState.Queued => message.FindQueueTime(now), BackgroundState.Running => null, _ => error?.FailedAt },
-
             CreatedAt = message.FindSendTime(now),
+            IsDelayed = message.IsDelayed,
             DueAt = own is BackgroundState.Retrying or BackgroundState.Scheduled ? message.Due : null,
             WaitsFor = own == BackgroundState.Queued ? "its key or a worker" : null,
             Error = error,

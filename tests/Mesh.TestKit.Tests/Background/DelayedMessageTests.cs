@@ -382,6 +382,22 @@ public sealed class DelayedMessageTests(ITestOutputHelper output) : ClusterTest(
         Assert.Empty((await _cluster.Background.ListAsync(sentLater)).Items);
     }
 
+    [Theory]
+    [InlineData(BackgroundState.Scheduled, 0)]
+    [InlineData(BackgroundState.Failed, 2)]
+    public async Task Delete_DelayedMessage_IsSparedByAgeAndSelectedByPeriod(BackgroundState state, int hours)
+    {
+        await StartDelaysAsync(jobs => jobs.MessageAttempts = 1);
+        Work.Run = (_, _) => throw new IOException("broken");
+        var start = Clock.GetUtcNow() - Hour;
+        await SendAsync(mailbox => mailbox.SendAfter(2 * Hour, jobs => jobs.Run("broken")));
+        await PassAsync(hours * Hour);
+        var byAge = Select(state) with { CreatedBefore = Clock.GetUtcNow() + Hour };
+
+        Assert.Equal(0, (await _cluster.Background.ChangeAsync(BackgroundAction.Delete, byAge)).Changed);
+        Assert.Equal(1, (await _cluster.Background.ChangeAsync(BackgroundAction.Delete, byAge with { CreatedFrom = start })).Changed);
+    }
+
     [Fact]
     public async Task EnqueueAfter_JobsOfAStatelessService_CostNoMemoryAndNoCommitsUntilTheyAreDue()
     {

@@ -52,6 +52,7 @@ public sealed record BackgroundFilter
     public DateTimeOffset? CreatedFrom { get; init; }
 
     /// <summary>Gets the time before which <see cref="BackgroundItem.CreatedAt"/> must be. An item without that time does not match.</summary>
+    /// <remarks>Without <see cref="CreatedFrom"/>, the filter selects by age. Delayed work is old on purpose, so it does not match.</remarks>
     public DateTimeOffset? CreatedBefore { get; init; }
 
     /// <summary>
@@ -90,7 +91,7 @@ public sealed record BackgroundFilter
         && (ArgumentText is null || HasArgumentText(item.Arguments ?? ""))
         && (Partition is null || item.Partition == Partition)
         && (CreatedFrom is null || item.CreatedAt >= CreatedFrom)
-        && (CreatedBefore is null || item.CreatedAt < CreatedBefore)
+        && (CreatedBefore is null || (item.CreatedAt < CreatedBefore && (CreatedFrom is not null || !item.IsDelayed)))
         && (Ids is null || Ids.Contains(item.Id))
         && (IsConfirmed is null || IsConfirmed(item))
         && (ErrorGroup is null || GetGroup(item) == ErrorGroup)

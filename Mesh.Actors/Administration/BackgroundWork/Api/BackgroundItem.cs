@@ -77,6 +77,9 @@ public sealed record BackgroundItem
 
     internal bool IsBlocked { get; init; }
 
+    /// <summary>Whether a job or a message was sent with a delay, which may have passed.</summary>
+    internal bool IsDelayed { get; init; }
+
     /// <summary>Whether an instance has been canceled, and has not ended yet.</summary>
     internal bool IsCancellationRequested { get; init; }
 

@@ -37,8 +37,8 @@ internal static class EventText
 
     /// <summary>An alarm is raised or cleared.</summary>
     public static ObservedEvent Of(Alarm alarm, bool isOver) => isOver
-        ? new(NodeEventKind.AlarmOver, alarm.Subject, $"Resolved: {alarm.Text}")
-        : new(NodeEventKind.Alarm, alarm.Subject, alarm.Text);
+        ? new(NodeEventKind.AlarmOver, alarm.Subject, $"Resolved: {alarm.Text}", alarm.Kind)
+        : new(NodeEventKind.Alarm, alarm.Subject, alarm.Text, alarm.Kind);
 
     /// <summary>How many voters a node hears, not counting itself: <c>0 of 2 other voters</c>.</summary>
     public static string Voters(in LeaseState lease, bool isVoter)

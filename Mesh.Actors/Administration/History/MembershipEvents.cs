@@ -27,12 +27,13 @@ internal sealed class MembershipEvents
         var events = new List<ObservedEvent>();
         foreach (var (identity, member) in _members)
         {
-            events.AddRange(OfMember(identity, before.GetValueOrDefault(identity), member, now));
+            events.AddRange(OfMember(identity, before.GetValueOrDefault(identity), member, now)
+                .Select(observed => observed with { Occurrence = $"{identity}" }));
         }
 
         foreach (var (identity, gone) in before.Where(one => !_members.ContainsKey(one.Key)))
         {
-            events.Add(new(NodeEventKind.Removed, gone.Name, RemovedText(gone, SilenceOf(identity, now))));
+            events.Add(new(NodeEventKind.Removed, gone.Name, RemovedText(gone, SilenceOf(identity, now)), $"{identity}"));
             _unreachable.Remove(identity);
         }
 

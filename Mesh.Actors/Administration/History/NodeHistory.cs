@@ -52,7 +52,7 @@ internal sealed class NodeHistory(TimeProvider clock)
             {
                 any = true;
                 _events.Add(number => new(
-                    number, clock.Monotonic().TotalSeconds, EnumNames.Of(observed.Kind), observed.Subject, Cut(observed.Text)));
+                    number, clock.Monotonic().TotalSeconds, EnumNames.Of(observed.Kind), observed.Subject, Cut(observed.Text), observed.Occurrence));
             }
         }
 

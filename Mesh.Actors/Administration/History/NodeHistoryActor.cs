@@ -132,16 +132,22 @@ internal sealed class NodeHistoryActor : ReceiveActor, IWithTimers
         _rings = _view.Services.ToDictionary(service => service.Key, service => service.Value.Ring, StringComparer.Ordinal);
         if (before is not null)
         {
-            _history.Record(RingEvents.Between(before, _rings));
+            _history.Record(RingEvents.Between(before, _rings).Select(change => change with { Occurrence = IdentifyRing(change.Subject) }));
         }
+
+        // A restart leads to the same ring as before, so the incarnations count too.
+        string IdentifyRing(string service) => _view.Services.TryGetValue(service, out var view)
+            ? FormattableString.Invariant($"{view.Ring.Digest:x}-{view.Members.Sum(member => (long)member.Incarnation):x}")
+            : "";
     }
 
     private void OnSuspicion(SuspicionChanged changed)
     {
         _history.SetSuspect(changed.Node, changed.Suspicion.IsSuspect);
-        if (!_view.Members.Any(member => member.Name == changed.Node && DepartedMembers.IsLeaving(member)))
+        var peer = CurrentPeers.OnePerName(_view.Members).FirstOrDefault(member => member.Name == changed.Node);
+        if (peer is null || !DepartedMembers.IsLeaving(peer))
         {
-            _history.Record(EventText.Of(changed));
+            _history.Record(EventText.Of(changed) with { Occurrence = $"{peer?.Identity}" });
         }
     }
 

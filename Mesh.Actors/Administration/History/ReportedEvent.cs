@@ -6,8 +6,9 @@ namespace Mesh.Administration;
 /// <param name="Kind">Name of its <see cref="NodeEventKind"/>; newer versions may send names unknown here.</param>
 /// <param name="Subject">The node or service that it concerns.</param>
 /// <param name="Text">Description, in sentences.</param>
-internal sealed record ReportedEvent(long Number, double At, string Kind, string Subject, string Text)
+/// <param name="Occurrence">See <see cref="ObservedEvent.Occurrence"/>.</param>
+internal sealed record ReportedEvent(long Number, double At, string Kind, string Subject, string Text, string Occurrence = "")
 {
     /// <summary>Upper bound of its size as JSON.</summary>
-    internal int Bytes => 120 + (6 * (Subject.Length + Text.Length));
+    internal int Bytes => 140 + (6 * (Subject.Length + Text.Length + Occurrence.Length));
 }

@@ -61,7 +61,8 @@ internal sealed class ClusterSnapshotBuilder
         {
             if (Kinds.TryGetValue(reported.Kind, out var kind)) // newer versions may send other kinds
             {
-                _events.Add(node, wall - (now - report.ToLocalTime(reported.At, now)), kind, reported.Subject, reported.Text);
+                var at = wall - (now - report.ToLocalTime(reported.At, now));
+                _events.Add(node, at, new(kind, reported.Subject, reported.Text, reported.Occurrence));
             }
         }
     }

@@ -20,14 +20,37 @@ public sealed class NodeEventTableTests
     }
 
     [Fact]
-    public void WhatIsToldLaterOrOfSomethingElseIsAnother()
+    public void Reports_OfAnotherKindSubjectOrOccurrence_AreSeparateEvents()
     {
         Hear("node1", 0);
-        Hear("node2", 6);
+        Hear("node2", 0, occurrence: "restarted");
         Hear("node2", 0, NodeEventKind.Well);
         Hear("node2", 0, subject: "node4");
 
         Assert.Equal(4, _table.All().Length);
+    }
+
+    [Fact]
+    public void Report_OfASlowNode_JoinsItsEventEvenAfterARestartOfTheSubject()
+    {
+        Hear("node1", 0, NodeEventKind.Up, occurrence: "first");
+        Hear("node1", 59, NodeEventKind.Up, occurrence: "second");
+        Hear("node2", 60, NodeEventKind.Up, occurrence: "first");
+        Hear("node3", 600, NodeEventKind.Up, occurrence: "second");
+
+        Assert.Equal(["node1+node3", "node1+node2"], _table.All().Select(one => string.Join('+', one.By)));
+    }
+
+    [Fact]
+    public void Suspicion_AfterARecovery_IsANewEventInWhateverOrderTheNodesAnswer()
+    {
+        Hear("node2", 2);
+        Hear("node2", 3, NodeEventKind.Well);
+        _table.All();
+        Hear("node1", 0);
+        Hear("node1", 1, NodeEventKind.Well);
+
+        Assert.Equal(["Well node2", "Suspect node2", "Well node1", "Suspect node1"], _table.All().Select(one => $"{one.Kind} {one.By.Single()}"));
     }
 
     [Fact]
@@ -64,6 +87,6 @@ public sealed class NodeEventTableTests
         Assert.Equal((NodeEventTable.Kept, Noon.AddSeconds(999), Noon.AddSeconds(800)), (all.Length, all[0].At, all[^1].At));
     }
 
-    private void Hear(string by, double second, NodeEventKind kind = NodeEventKind.Suspect, string subject = "node9") =>
-        _table.Add(by, Noon.AddSeconds(second), kind, subject, "It happened.");
+    private void Hear(string by, double second, NodeEventKind kind = NodeEventKind.Suspect, string subject = "node9", string occurrence = "") =>
+        _table.Add(by, Noon.AddSeconds(second), new(kind, subject, "It happened.", occurrence));
 }

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Microsoft.Playwright;
 
 namespace Mesh.Browser.Scenarios;
@@ -8,7 +9,7 @@ namespace Mesh.Browser.Scenarios;
 internal sealed class Agreement(IPage page, Func<Task<bool>> isAnsweredAsync)
 {
     /// <summary>Waits until the page reports a state. The request that follows must then fare as the page has said.</summary>
-    /// <param name="headline">A text of the headline.</param>
+    /// <param name="headline">A regular expression for the headline.</param>
     /// <param name="obstacle">A text of the lookup that says why the request gets no answer; null if it gets one.</param>
     internal async Task<string> CheckAsync(string headline, string? obstacle)
     {
@@ -19,7 +20,7 @@ internal sealed class Agreement(IPage page, Func<Task<bool>> isAnsweredAsync)
                 var texts = await page.EvaluateAsync<string[]>(
                     "() => ['.headline', '#verdict', '#key-answer', '.headline.tone-bad h1'].map(selector => document.querySelector(selector)?.innerText ?? '')");
                 seen = $"{texts[0]} | {texts[2]}".ReplaceLineEndings(" ");
-                return texts[0].Contains(headline, StringComparison.Ordinal)
+                return Regex.IsMatch(texts[0], headline)
                     && texts[1] == (obstacle is null ? "Callers get answers." : "Some callers get no answer.")
                     && texts[2].Contains(obstacle ?? "goes to", StringComparison.Ordinal)
                     && (obstacle is null || texts[3] != "");

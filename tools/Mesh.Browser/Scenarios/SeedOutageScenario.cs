@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Mesh.Browser.Processes;
 using Mesh.Browser.Views;
 using Mesh.Tests.Support;
@@ -46,23 +47,24 @@ internal sealed class SeedOutageScenario(RealCluster cluster, IPage page, HttpCl
 
     private async Task<string> StartAsync()
     {
-        var before = await ListEventsAsync();
         cluster.Nodes[2].Start();
         await WaitForHeadlineAsync("All 3 nodes are healthy.");
-        await Waiting.UntilAsync(async () => (await ListEventsAsync()).SkipLast(before.Length).Contains("up node3"));
+        await Waiting.UntilAsync(async () => (await ListEventsAsync()).Contains("up node3"));
         await Task.Delay(TimeSpan.FromSeconds(5)); // further events must not come
-        var after = await ListEventsAsync();
-        var added = after[..^before.Length];
+        var added = await ListEventsAsync();
         CheckFailedException.ThrowUnless(
             added.Where(one => one.StartsWith("up", StringComparison.Ordinal)).SequenceEqual(["up node3"]) && added.Length > 1 && added.Distinct().Count() == added.Length,
             string.Join(", ", added));
         return string.Join(", ", added);
 
-        Task<string[]> ListEventsAsync() => page.EvaluateAsync<string[]>("""
-            () => [...document.querySelectorAll('.timeline li')]
-              .map(event => `${event.querySelector('.kind').textContent} ${event.querySelector('b').textContent}`)
-              .filter(text => /^(up|ring changed) /.test(text))
-            """);
+        // The page shows only the newest events, so the ring of the stop marks the beginning, and not a count of rows.
+        async Task<string[]> ListEventsAsync() =>
+        [
+            .. (await page.Locator(".timeline li > div").AllTextContentsAsync())
+                .TakeWhile(text => !text.Contains("node3 left the ring", StringComparison.Ordinal))
+                .Select(text => Regex.Match(text, @"^\s*((up|ring changed) \S+)").Groups[1].Value)
+                .Where(text => text != ""),
+        ];
     }
 
     private async Task<string> DrainSelfAsync()
@@ -93,7 +95,7 @@ internal sealed class SeedOutageScenario(RealCluster cluster, IPage page, HttpCl
         await cluster.Nodes[2].KillAsync();
 
         // The key is stored, so it waits only a moment, until another node stands in for its owner.
-        var during = await agreement.CheckAsync("node3 is ", null);
+        var during = await agreement.CheckAsync("node3 is (suspect|unreachable|removed)", null);
         return $"{during}; then {await agreement.CheckAsync("node3 is removed", null)}";
     }
 

@@ -9,9 +9,20 @@ namespace Mesh.Administration;
 internal static class DrainRisk
 {
     /// <summary>Returns the warning for a drain of this node; null if there is none.</summary>
-    public static string? Of(IServiceProvider services, string node) => services.GetService<ManagedNode>() is { } own
-        ? Of(own.State.View, own.Voters.Voters.Addresses.Length, node, [.. own.State.Peers.Where(IsSilent).Select(peer => peer.Node)])
-        : null;
+    public static string? Of(IServiceProvider services, string node)
+    {
+        if (services.GetService<ManagedNode>() is not { State: var state } own)
+        {
+            return null;
+        }
+
+        // A draining node is up until it has finished its work, but it will not remain.
+        var (view, peers) = (state.View, state.Peers);
+        var members = view.Members.RemoveAll(member => member.Name != node && IsDraining(member.Name));
+        return Of(view with { Members = members }, own.Voters.Voters.Addresses.Length, node, [.. peers.Where(IsSilent).Select(peer => peer.Node)]);
+
+        bool IsDraining(string name) => name == state.NodeName ? state.IsDraining : peers.Any(peer => peer.Node == name && peer.IsDraining);
+    }
 
     /// <summary>Returns it for a cluster with so many voters, of which this node does not hear the silent nodes. Pure.</summary>
     public static string? Of(MeshView view, int voters, string node, params string[] silent)

@@ -191,6 +191,23 @@ public sealed class SignInTests
     }
 
     [Fact]
+    public async Task SignOut_ThroughANodeThatDoesNotKnowTheSession_DeletesTheCookieAndSaysSo()
+    {
+        await using var gateway = await DashboardGateway.StartAsync(DashboardGateway.Tokens);
+        using var entered = await gateway.SignInAsync(DashboardGateway.Operator);
+        var name = entered.Headers.GetValues("Set-Cookie").Single().Split('=')[0];
+        using var browser = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false }) { BaseAddress = gateway.Address };
+
+        using var withoutCookie = await browser.PostAsync("/sign-out", content: null);
+        browser.DefaultRequestHeaders.Add("Cookie", $"{name}=ProtectedByAnotherNode");
+        using var response = await browser.PostAsync("/sign-out", content: null);
+
+        Assert.Equal((HttpStatusCode.SeeOther, false), (withoutCookie.StatusCode, withoutCookie.Headers.Contains("Set-Cookie")));
+        Assert.Contains(response.Headers.GetValues("Set-Cookie"), cookie => cookie.StartsWith($"{name}=;", StringComparison.Ordinal));
+        Mentions.All(await response.Content.ReadAsStringAsync(), "this node does not know the session");
+    }
+
+    [Fact]
     public async Task Form_FromAnEarlierSession_LeadsBackToItsPage()
     {
         await using var gateway = await DashboardGateway.StartAsync(DashboardGateway.Tokens);

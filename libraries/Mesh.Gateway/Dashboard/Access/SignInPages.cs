@@ -94,6 +94,15 @@ internal static class SignInPages
             await AntiforgeryForm.RefuseAsExpiredAsync(context, form);
             return;
         }
+        else if ((await context.AuthenticateAsync()).Failure is not null) // the cookie may still be valid on another node
+        {
+            await context.SignOutAsync();
+            await AnswerAsync(
+                context, StatusCodes.Status401Unauthorized,
+                "This browser is signed out, but this node does not know the session. If another node has the session, a copy of its cookie "
+                + "works for up to an hour. Behind a load balancer, a sign-in with a token needs sticky sessions.", to: null);
+            return;
+        }
 
         OperatorPage.Redirect(context, context.Request.PathBase + Path);
     }

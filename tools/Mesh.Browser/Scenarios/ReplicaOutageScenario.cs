@@ -39,8 +39,19 @@ internal static class ReplicaOutageScenario
         await report.CheckAsync("with a silent database, the pages for operators end with an error", () => OpenOperatorPagesAsync(view.Page.Context, replicas.Dashboard));
         replicas.Database.IsSilent = false;
         await report.CheckAsync("page and request agree: the database answers again", () => agreement.CheckAsync("All 3 replicas are healthy.", null));
+        var confirmation = await ConfirmDeletionAsync(replicas, view.Page.Context);
         await replicas.StopDatabaseAsync();
         await report.CheckAsync("page and request agree: a stopped database", () => agreement.CheckAsync("cannot write to the database", "database"));
+        await report.CheckAsync("with a stopped database, the pages for operators end with an error", () => OpenOperatorPagesAsync(view.Page.Context, replicas.Dashboard));
+        await report.CheckAsync("with a stopped database, a deletion is audited as unfinished", async () =>
+        {
+            await confirmation.GetByRole(AriaRole.Button, new() { Name = "Delete" }).ClickAsync();
+            var outcome = "";
+            await Waiting.UntilAsync(() => Task.FromResult((outcome = replicas.ReadAudit()
+                .LastOrDefault(entry => entry.Command?.StartsWith("background delete", StringComparison.Ordinal) == true)?.Outcome) is not (null or "begun")));
+            CheckFailedException.ThrowUnless(outcome == "unfinished", $"the outcome is {outcome}");
+            return "";
+        });
 
         async Task<bool> IsAnsweredAsync()
         {
@@ -54,6 +65,15 @@ internal static class ReplicaOutageScenario
                 return false;
             }
         }
+    }
+
+    private static async Task<IPage> ConfirmDeletionAsync(BalancedReplicas replicas, IBrowserContext context)
+    {
+        await replicas.Services.GetRequiredService<IMesh>()
+            .SendAsync(messages => messages.Job<IBillingJobs>("late").EnqueueAfter(TimeSpan.FromDays(1), jobs => jobs.SendInvoice()));
+        var page = await context.NewPageAsync();
+        await page.GotoAsync(new Uri(replicas.Dashboard, "background/action?kind=service&name=billing&state=scheduled&do=delete+all").AbsoluteUri);
+        return page;
     }
 
     private static async Task<string> OpenOperatorPagesAsync(IBrowserContext context, Uri dashboard)

@@ -86,7 +86,9 @@ internal static class ItemActions
         }
         catch (MeshException exception)
         {
-            return End(exception.Message, "failed", $"{exception.Code} after {result.Changed} of {result.Matched}");
+            // A store that has not answered may still have made the last change.
+            var outcome = PageErrors.From(exception).Status == StatusCodes.Status503ServiceUnavailable ? "unfinished" : "failed";
+            return End(exception.Message, outcome, $"{exception.Code} after {result.Changed} of {result.Matched}");
         }
 
         return result is { Matched: 0, Kept: 0 }

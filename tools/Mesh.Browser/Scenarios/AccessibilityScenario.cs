@@ -38,6 +38,7 @@ internal static class AccessibilityScenario
         await report.CheckAsync("without a script the page shows a moment and answers by an address", () => WithoutScriptAsync(browser, three));
         await report.CheckAsync("what an address brings along is only text", () => OnlyTextAsync(browser, three));
         await report.CheckAsync("an empty key, an empty node name and a leading space are pointed out", () => OddInputAsync(browser, three));
+        await report.CheckAsync("a typed key stays when the traffic changes", () => KeepTypedKeyAsync(browser));
         await report.CheckAsync("chosen colours are remembered", () => ThemeAsync(browser, three));
         await report.CheckAsync("nothing is cut off on a telephone", () => NarrowAsync(browser, three));
     }
@@ -127,6 +128,23 @@ internal static class AccessibilityScenario
         await page.Keyboard.PressAsync("Enter");
         await page.GetByText("begins or ends with white space").WaitForAsync();
         await page.Locator("#picture", new() { HasText = "UTC" }).WaitForAsync();
+        return await LiveNodesScenario.QuietAsync(view);
+    }
+
+    private static async Task<string> KeepTypedKeyAsync(IBrowser browser)
+    {
+        var snapshot = SampleSnapshots.Of(3);
+        await using var gateway = await SampleGateway.StartAsync(snapshot);
+        await using var view = await ObservedPage.OpenAsync(browser);
+        await LiveAsync(view.Page, gateway.Address);
+        var busiest = await view.Page.Locator(".ring-panel [aria-current]").InnerTextAsync();
+        await view.Page.Locator("#key").FillAsync("half a ke");
+
+        gateway.Show(snapshot with { Services = [.. snapshot.Services.Select(service => service with { Run = service.Name == busiest ? 0 : 1e6 })] });
+        await view.Page.Locator(".ring-panel [aria-current]", new() { HasNotText = busiest }).WaitForAsync();
+
+        var key = await view.Page.Locator("#key").InputValueAsync();
+        CheckFailedException.ThrowUnless(key == "half a ke", $"the key is now \"{key}\"");
         return await LiveNodesScenario.QuietAsync(view);
     }
 

@@ -182,6 +182,20 @@ public sealed class BackgroundPageTests(BackgroundPageTests.Node node) : IClassF
     }
 
     [Fact]
+    public async Task DeleteAll_RetryingWorkFailsAgainBeforeTheClick_DeletesItButNoNewWork()
+    {
+        await Work.StartJobsAsync(Retrying, "flaky/old");
+        var confirmation = await GetAsync($"background/action?{Jobs}&state=retrying&prefix=flaky/&do=delete+all");
+        var filter = new BackgroundFilter { Name = "ship-order", State = Retrying, KeyPrefix = "flaky/" };
+        await Work.Background.ChangeAsync(BackgroundAction.RunNow, filter);
+        await Eventually.Async(async () => (await Work.Background.ListAsync(filter)).Items is [{ FailedAttempts: 2 }], () => "no second attempt", Patience);
+        await Work.StartJobsAsync(Retrying, "flaky/new");
+
+        AssertContains((await ConfirmAsync(confirmation, "Delete")).Text, "Deleted 1 retrying item");
+        Assert.Equal(["flaky/new"], await Work.ListKeysAsync("ship-order", Retrying, "flaky/"));
+    }
+
+    [Fact]
     public async Task Delete_AfterTheKeyWasStartedAgain_LeavesTheNewRun()
     {
         await Work.StartJobsAsync(Failed, "rerun");

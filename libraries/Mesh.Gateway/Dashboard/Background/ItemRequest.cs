@@ -110,5 +110,7 @@ internal sealed record ItemRequest(WorkAddress Address, BackgroundAction Action)
         static (ItemRequest?, PageError?) Fail(string message) => (null, PageErrors.CreateInvalid(message));
     }
 
-    private bool IsConfirmed(BackgroundItem item) => Picks?.Contains(GetFingerprint(item)) ?? !((item.Since ?? item.CreatedAt) > AsOf);
+    /// <summary>Retrying work has only the time of its last failure, which each attempt renews, so its creation counts.</summary>
+    private bool IsConfirmed(BackgroundItem item) => Picks?.Contains(GetFingerprint(item))
+        ?? !((item.State == BackgroundState.Retrying ? item.CreatedAt : item.Since ?? item.CreatedAt) > AsOf);
 }

@@ -305,7 +305,10 @@ public sealed class BackgroundPageTests(BackgroundPageTests.Node node) : IClassF
     [InlineData($"background/list?{Mail}&after=nonsense", 400, "bad-arguments")]
     [InlineData("background/settings?kind=limit&name=nothing", 404, "unknown-name")]
     [InlineData("background/settings?kind=service&name=send-mial", 404, "unknown-name")]
+    [InlineData("background/job?service=send-mial&id=a", 404, "unknown-name")]
+    [InlineData("background/cancel?service=send-mial&id=a", 404, "unknown-name")]
     [InlineData("state?service=webhoks", 404, "unknown-service")]
+    [InlineData("state/key?service=webhoks&key=a", 404, "unknown-service")]
     [InlineData($"background/action?{Mail}&do=delete+selected", 400, "invalid-query")]
     public async Task Page_WithAMistake_ExplainsIt(string url, int status, string code)
     {

@@ -63,6 +63,11 @@ internal static class JobPages
             jobs.AddRange(found.OfType<MeshJob>());
         }
 
+        if (jobs is [] && address.Service is { } service) // records can outlive their service
+        {
+            await work.Reader.ThrowIfUnknownAsync(service, isLimit: false);
+        }
+
         return jobs;
     }
 
@@ -92,7 +97,9 @@ internal static class JobPages
         {
             // The numbers are read first, so the form cannot cancel a job that is newer than the one on the page.
             var (model, error) = await WorkPages.CatchAsync(context, async (background, token) => new JobCancellationModel(
-                address, await work.Canceler.ListNumbersAsync(service, address.Id), await background.FindJobAsync(service, address.Id, token)));
+                address,
+                await work.Canceler.ListNumbersAsync(service, address.Id),
+                (await FindAsync(work, background, address, token)).FirstOrDefault()));
             return model is { Numbers: not [], Job: not null } ? (model, null) : (new JobCancellationModel(address, [], Job: null), error ?? Ended);
         });
     }

@@ -27,8 +27,14 @@ internal static class StatePages
     {
         var browser = context.RequestServices.GetRequiredService<StateBrowser>();
         var model = new KeyModel(KeyAddress.Parse(context.Request.Query));
-        return OperatorPage.ShowAsync<KeyPage>(context, model.Address.Command, token => ReadKeyAsync(browser, model, token));
+        var services = StateBrowser.GetStoredServices(context.RequestServices.GetRequiredService<IMeshState>().View);
+        return OperatorPage.ShowAsync<KeyPage>(context, model.Address.Command, token => ReadKeyAsync(browser, model, services, token));
     }
+
+    private static PageError CreateUnknownService(string service, ImmutableArray<string> services) => new(
+        StatusCodes.Status404NotFound,
+        "unknown-service",
+        $"Unknown service \"{service}\". The services with stored state are: {string.Join(", ", services.DefaultIfEmpty("none"))}.");
 
     private static async Task<(object, PageError?)> ReadKeyListAsync(StateBrowser browser, KeyListModel model, CancellationToken cancellationToken)
     {
@@ -52,9 +58,7 @@ internal static class StatePages
             model = model with { Keys = await browser.ListKeysAsync(service, query, address.Where, cancellationToken) };
             if (model.Keys.Keys.IsEmpty && !model.Services.Contains(service)) // keys can outlive their service
             {
-                var names = string.Join(", ", model.Services.DefaultIfEmpty("none"));
-                var message = $"Unknown service \"{service}\". The services with stored state are: {names}.";
-                return (model with { Keys = null }, new(StatusCodes.Status404NotFound, "unknown-service", message));
+                return (model with { Keys = null }, CreateUnknownService(service, model.Services));
             }
 
             if (model.Indexes.Value.Any(index => !index.IsComplete)) // the query may have completed the index
@@ -70,7 +74,8 @@ internal static class StatePages
         }
     }
 
-    private static async Task<(object, PageError?)> ReadKeyAsync(StateBrowser browser, KeyModel model, CancellationToken cancellationToken)
+    private static async Task<(object, PageError?)> ReadKeyAsync(
+        StateBrowser browser, KeyModel model, ImmutableArray<string> services, CancellationToken cancellationToken)
     {
         var (service, key) = model.Address;
         if (service.Length == 0 || key.Length == 0)
@@ -82,7 +87,9 @@ internal static class StatePages
         {
             if (await browser.ReadKeyAsync(service, key, cancellationToken) is not { } details)
             {
-                return (model, new(StatusCodes.Status404NotFound, "not-found", $"Nothing is stored for {service}/{key}."));
+                return (model, services.Contains(service)
+                    ? new(StatusCodes.Status404NotFound, "not-found", $"Nothing is stored for {service}/{key}.")
+                    : CreateUnknownService(service, services));
             }
 
             model = model with { Details = details };

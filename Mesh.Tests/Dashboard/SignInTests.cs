@@ -194,17 +194,14 @@ public sealed class SignInTests
     public async Task SignOut_ThroughANodeThatDoesNotKnowTheSession_DeletesTheCookieAndSaysSo()
     {
         await using var gateway = await DashboardGateway.StartAsync(DashboardGateway.Tokens);
-        using var entered = await gateway.SignInAsync(DashboardGateway.Operator);
-        var name = entered.Headers.GetValues("Set-Cookie").Single().Split('=')[0];
-        using var browser = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false }) { BaseAddress = gateway.Address };
+        await using var other = await DashboardGateway.StartAsync(DashboardGateway.Tokens);
+        (await gateway.SignInAsync(DashboardGateway.Operator)).Dispose();
+        var (url, html) = (new Uri(other.Address, "/sign-out").AbsoluteUri, (await HtmlPage.GetAsync(gateway.Browser, "/")).Html);
 
-        using var withoutCookie = await browser.PostAsync("/sign-out", content: null);
-        browser.DefaultRequestHeaders.Add("Cookie", $"{name}=ProtectedByAnotherNode");
-        using var response = await browser.PostAsync("/sign-out", content: null);
+        var page = await HtmlPage.PostAsync(gateway.Browser, url, [("__RequestVerificationToken", DashboardGateway.TokenIn(html))]);
 
-        Assert.Equal((HttpStatusCode.SeeOther, false), (withoutCookie.StatusCode, withoutCookie.Headers.Contains("Set-Cookie")));
-        Assert.Contains(response.Headers.GetValues("Set-Cookie"), cookie => cookie.StartsWith($"{name}=;", StringComparison.Ordinal));
-        Mentions.All(await response.Content.ReadAsStringAsync(), "this node does not know the session");
+        Assert.Equal(HttpStatusCode.Redirect, (await HtmlPage.GetAsync(gateway.Browser, "/")).Status);
+        Mentions.All(page.Error!, "this node does not know the session");
     }
 
     [Fact]

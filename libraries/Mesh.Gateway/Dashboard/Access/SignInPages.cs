@@ -19,6 +19,9 @@ internal static class SignInPages
     /// <summary>The query parameter with the page to open afterwards.</summary>
     internal const string To = "to";
 
+    /// <summary>The start of a session cookie's name. The node's port follows, because browsers share cookies between ports.</summary>
+    internal const string CookiePrefix = "mesh-dashboard-";
+
     internal static void Map(IEndpointRouteBuilder app)
     {
         app.MapGet(Path, ShowAsync).AllowAnonymous();
@@ -94,9 +97,9 @@ internal static class SignInPages
             await AntiforgeryForm.RefuseAsExpiredAsync(context, form);
             return;
         }
-        else if ((await context.AuthenticateAsync()).Failure is not null) // the cookie may still be valid on another node
+        else if (context.Request.Cookies.Keys.Where(name => name.StartsWith(CookiePrefix, StringComparison.Ordinal)).ToList() is [_, ..] cookies)
         {
-            await context.SignOutAsync();
+            cookies.ForEach(context.Response.Cookies.Delete); // the form may be from a node where its cookie is still valid
             await AnswerAsync(
                 context, StatusCodes.Status401Unauthorized,
                 "This browser is signed out, but this node does not know the session. If another node has the session, a copy of its cookie "

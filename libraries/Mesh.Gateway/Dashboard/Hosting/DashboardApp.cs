@@ -122,7 +122,7 @@ internal static class DashboardApp
         });
         services.AddAuthentication(CookieAuthenticationDefaults.AuthenticationScheme).AddCookie(cookies =>
         {
-            cookies.Cookie = Cookie(new CookieBuilder { Name = $"mesh-dashboard-{gateway.Port}" }); // browsers share cookies between ports
+            cookies.Cookie = Cookie(new CookieBuilder { Name = $"{SignInPages.CookiePrefix}{gateway.Port}" });
             cookies.DataProtectionProvider = ownKeys;
             cookies.LoginPath = SignInPages.Path;
             cookies.ReturnUrlParameter = SignInPages.To;

@@ -182,6 +182,20 @@ public sealed class BackgroundPageTests(BackgroundPageTests.Node node) : IClassF
     }
 
     [Fact]
+    public async Task DeleteAll_RetryingWorkFailsAgainBeforeTheClick_DeletesItButNoNewWork()
+    {
+        await Work.StartJobsAsync(Retrying, "flaky/old");
+        var confirmation = await GetAsync($"background/action?{Jobs}&state=retrying&prefix=flaky/&do=delete+all");
+        var filter = new BackgroundFilter { Name = "ship-order", State = Retrying, KeyPrefix = "flaky/" };
+        await Work.Background.ChangeAsync(BackgroundAction.RunNow, filter);
+        await Eventually.Async(async () => (await Work.Background.ListAsync(filter)).Items is [{ FailedAttempts: 2 }], () => "no second attempt", Patience);
+        await Work.StartJobsAsync(Retrying, "flaky/new");
+
+        AssertContains((await ConfirmAsync(confirmation, "Delete")).Text, "Deleted 1 retrying item");
+        Assert.Equal(["flaky/new"], await Work.ListKeysAsync("ship-order", Retrying, "flaky/"));
+    }
+
+    [Fact]
     public async Task Delete_AfterTheKeyWasStartedAgain_LeavesTheNewRun()
     {
         await Work.StartJobsAsync(Failed, "rerun");
@@ -291,7 +305,10 @@ public sealed class BackgroundPageTests(BackgroundPageTests.Node node) : IClassF
     [InlineData($"background/list?{Mail}&after=nonsense", 400, "bad-arguments")]
     [InlineData("background/settings?kind=limit&name=nothing", 404, "unknown-name")]
     [InlineData("background/settings?kind=service&name=send-mial", 404, "unknown-name")]
+    [InlineData("background/job?service=send-mial&id=a", 404, "unknown-name")]
+    [InlineData("background/cancel?service=send-mial&id=a", 404, "unknown-name")]
     [InlineData("state?service=webhoks", 404, "unknown-service")]
+    [InlineData("state/key?service=webhoks&key=a", 404, "unknown-service")]
     [InlineData($"background/action?{Mail}&do=delete+selected", 400, "invalid-query")]
     public async Task Page_WithAMistake_ExplainsIt(string url, int status, string code)
     {

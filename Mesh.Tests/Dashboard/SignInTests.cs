@@ -191,6 +191,20 @@ public sealed class SignInTests
     }
 
     [Fact]
+    public async Task SignOut_ThroughANodeThatDoesNotKnowTheSession_DeletesTheCookieAndSaysSo()
+    {
+        await using var gateway = await DashboardGateway.StartAsync(DashboardGateway.Tokens);
+        await using var other = await DashboardGateway.StartAsync(DashboardGateway.Tokens);
+        (await gateway.SignInAsync(DashboardGateway.Operator)).Dispose();
+        var (url, html) = (new Uri(other.Address, "/sign-out").AbsoluteUri, (await HtmlPage.GetAsync(gateway.Browser, "/")).Html);
+
+        var page = await HtmlPage.PostAsync(gateway.Browser, url, [("__RequestVerificationToken", DashboardGateway.TokenIn(html))]);
+
+        Assert.Equal(HttpStatusCode.Redirect, (await HtmlPage.GetAsync(gateway.Browser, "/")).Status);
+        Mentions.All(page.Error!, "this node does not know the session");
+    }
+
+    [Fact]
     public async Task Form_FromAnEarlierSession_LeadsBackToItsPage()
     {
         await using var gateway = await DashboardGateway.StartAsync(DashboardGateway.Tokens);

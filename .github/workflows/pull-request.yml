@@ -30,7 +30,7 @@ jobs:
           - slow
           - stored faults
           - packages previous
-          - docs image containers
+          - docs
     steps:
       - uses: actions/checkout@v5
         with:

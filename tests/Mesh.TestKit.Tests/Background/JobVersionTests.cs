@@ -42,22 +42,21 @@ public sealed class JobVersionTests(ITestOutputHelper output) : ClusterTest(outp
         await cluster.StartNode();
         var refusal = hasNewMethod ? "has no method" : "has no parameter for the argument 'option'";
 
-        // Both nodes compete for the jobs, so the new node can take a whole batch before the old node looks for work.
-        for (var batches = 1; batches <= 10 && !IsLogged(refusal); batches++)
+        // The new node holds its jobs, and has fewer workers than there are jobs. The old node must therefore take some.
+        var mayEnd = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        Work.Run = (_, _) => mayEnd.Task;
+        await cluster.SendAsync(messages =>
         {
-            await cluster.SendAsync(messages =>
+            for (var label = 0; label < 200; label++)
             {
-                for (var label = 0; label < 50; label++)
-                {
-                    _ = hasNewMethod ? messages.Enqueue<IModelJobs>(jobs => jobs.RunAdded(1)) : messages.Enqueue<IModelJobs>(jobs => jobs.Run(1, "option"));
-                }
-            });
-            await cluster.WaitUntilIdleAsync();
+                _ = hasNewMethod ? messages.Enqueue<IModelJobs>(jobs => jobs.RunAdded(1)) : messages.Enqueue<IModelJobs>(jobs => jobs.Run(1, "option"));
+            }
+        });
+        await WaitUntilAsync(() => IsLogged(refusal));
+        mayEnd.SetResult();
+        await cluster.WaitUntilIdleAsync();
 
-            Assert.Equal(Enumerable.Repeat("new", 50 * batches), Work.Started);
-        }
-
-        Assert.True(IsLogged(refusal));
+        Assert.Equal(Enumerable.Repeat("new", 200), Work.Started);
     }
 
     [Theory]
@@ -160,7 +159,7 @@ public sealed class JobVersionTests(ITestOutputHelper output) : ClusterTest(outp
         public Task RunAdded(int label)
         {
             work.Started.Enqueue("new");
-            return Task.CompletedTask;
+            return work.Run("new", CancellationToken.None);
         }
     }
 }

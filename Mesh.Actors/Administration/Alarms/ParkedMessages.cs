@@ -13,5 +13,5 @@ internal static class ParkedMessages
             one.Service,
             [],
             $"Parked messages (dead letters): messages or reminders of {one.Service} failed too often and are not retried. "
-            + $"List them with \"pbm state parked {one.Service}\", fix the cause, and run \"pbm state retry\"."));
+            + $"List them with \"pbm background show {one.Service} failed\", fix the cause, and run \"pbm background retry\"."));
 }

@@ -21,7 +21,8 @@ internal readonly record struct DeliveryFailure(string Detail, bool NeedsOtherVe
 
     /// <summary>The failure of a reminder that is parked after its last attempt, or of a message whose limit has been lowered.</summary>
     public static DeliveryFailure NoAttemptsLeft { get; } = new(
-        "the call has used all attempts that message-attempts, reminder-attempts or [MessageOptions] allows. \"pbm state parked\" shows the cause.")
+        "the call has used all attempts that message-attempts, reminder-attempts or [MessageOptions] allows. "
+        + "\"pbm background errors\" shows the cause.")
     {
         Kind = FailureKind.NoAttemptsLeft,
     };

@@ -17,7 +17,7 @@ internal static partial class FailureLog
         2307,
         LogLevel.Error,
         "Message parked (dead letter): message {Number} for {Method} of '{Service}' to key '{Key}' failed in attempt {Tries}, and will "
-        + "not be retried automatically. Fix the cause, and then use \"pbm state retry\" or \"pbm state drop\". Cause: {Why}")]
+        + "not be retried automatically. Fix the cause, and then use \"pbm background retry\" or \"pbm background delete\". Cause: {Why}")]
     public static partial void MessageParked(
         this ILogger log, Exception? exception, string service, string method, string key, long number, int tries, string why);
 
@@ -25,7 +25,7 @@ internal static partial class FailureLog
         2600,
         LogLevel.Error,
         "Forbidden message parked: message {Number} to '{Service}' ({Method}, key '{Key}') is not retried, and does not block later "
-        + "messages. Remove it with \"pbm state drop\", or allow it and run \"pbm state retry\". Cause: {Why}")]
+        + "messages. Remove it with \"pbm background delete\", or allow it and run \"pbm background retry\". Cause: {Why}")]
     public static partial void MessageForbidden(this ILogger log, long number, string service, string method, string key, string why);
 
     [LoggerMessage(

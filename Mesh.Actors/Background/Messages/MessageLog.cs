@@ -23,7 +23,7 @@ internal static partial class MessageLog
         2382,
         LogLevel.Warning,
         "Mailbox blocked: messages to key '{Key}' of '{Service}' wait behind failed message {Number}, because message-order is strict. "
-        + "Fix the cause of the failure. If the message is parked, use \"pbm state retry\" or \"pbm state drop\"")]
+        + "Fix the cause of the failure. If the message is parked, use \"pbm background retry\" or \"pbm background delete\"")]
     public static partial void MailboxBlocked(this ILogger log, string service, string key, long number);
 
     [LoggerMessage(2792, LogLevel.Warning, "Event arrived after a later reminder: {Service}/{Key} receives an event of '{Topic}' that was "

@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 
 namespace Mesh.TestKit.Tests.Background;
 
-/// <summary>Applies each way to remove work to each form in which work waits. The table is in <c>docs/guides/state.md</c>.</summary>
+/// <summary>Applies each way to remove work to each form in which work waits.</summary>
 public sealed class CancellationTableTests(ITestOutputHelper output) : ClusterTest(output)
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);

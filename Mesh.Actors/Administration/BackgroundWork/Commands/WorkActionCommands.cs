@@ -26,7 +26,7 @@ internal static class WorkActionCommands
             BackgroundAction.Delete =>
             [
                 ArgumentDefinition.FlagOf(
-                    "begun", "also delete queued workflow instances that have begun, signals, recurring reminders and delayed messages",
+                    "begun", "also delete queued workflow instances that have begun, signals and recurring reminders",
                     "--include-begun"),
                 ArgumentDefinition.FlagOf("yes", "confirm the deletion; without this flag, the command only counts", "-y", "--yes"),
             ],

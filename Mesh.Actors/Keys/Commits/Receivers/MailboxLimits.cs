@@ -81,7 +81,7 @@ internal sealed class MailboxLimits(TimeProvider clock)
 
     private static string DescribeFull(DurableKey receiver, int limit) =>
         $"the mailbox of {receiver} is full: {limit} messages are waiting, which is the maximum. Retry later, or spread "
-        + "the messages over more keys. Delayed and parked messages count too: see \"pbm state parked\".";
+        + "the messages over more keys. Delayed and parked messages count too: see \"pbm background status\".";
 
     /// <summary>
     /// Selects one message in 64 by its sequence number. Requests may send to the same keys in the same order each time, so a fixed

@@ -161,8 +161,8 @@ groups:
         annotations:
           summary: "{{ $value }} jobs or messages of {{ $labels.mesh_service }} have failed and are parked (dead letters)"
           description: >-
-            They used all their attempts or crashed their process, and are not retried automatically. `pbm state parked` lists them, and
-            log event 2307 has the cause. Fix the cause, and then run `pbm state retry SERVICE`.
+            They used all their attempts or crashed their process, and are not retried automatically. `pbm background status` counts them, and
+            log event 2307 has the cause. Fix the cause, and then run `pbm background retry SERVICE`.
 
       # With the default retries, a single failing message is parked before this alert fires.
       - alert: MeshMessageBacklog
@@ -172,7 +172,7 @@ groups:
         annotations:
           summary: "The oldest job or message of {{ $labels.mesh_service }} has waited for {{ $value | humanizeDuration }}"
           description: >-
-            Jobs or messages arrive faster than they run, or they are failing. `pbm state backlog` shows how many wait. Look for the log events
+            Jobs or messages arrive faster than they run, or they are failing. `pbm background status` shows how many wait. Look for the log events
             2306 (failures), 2380 (background-limit), 2382 (strict order), 2385 (recovery from a crash) and 2387 (database connections).
 
       # This alert is about workflows. MeshMessageBacklog covers jobs.
@@ -184,7 +184,7 @@ groups:
         annotations:
           summary: "A step of the workflow {{ $labels.mesh_service }} has waited for a {{ $labels.mesh_reason }} for {{ $value | humanizeDuration }}"
           description: >-
-            Steps are queued faster than they end. `pbm state backlog` shows how many wait. If they wait for a worker, add nodes or raise
+            Steps are queued faster than they end. `pbm background status` shows how many wait. If they wait for a worker, add nodes or raise
             MaxConcurrentSteps. If they wait for a limit, `pbm workflows limits NAME` shows the steps that hold its slots.
 
       - alert: MeshRemindersLate

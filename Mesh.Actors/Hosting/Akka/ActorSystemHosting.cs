@@ -82,7 +82,7 @@ internal static class ActorSystemHosting
             actorRefs?.System = system;
             if (isReplica)
             {
-                system.ActorPipelineResolver.Register(new SingletonRefusal(provider.GetRequiredService<MeshRuntime>().End));
+                new SingletonRefusal(provider.GetRequiredService<MeshRuntime>().End).AddTo(system.ActorPipelineResolver);
             }
 
             return (ActorSystem)system;

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Cluster.Tools.Singleton;
 
@@ -9,6 +10,16 @@ namespace Mesh.Hosting;
 /// </summary>
 internal sealed class SingletonRefusal(Action<int, string> exit) : ActorProducerPluginBase<ClusterSingletonManager>
 {
+    /// <summary>
+    /// Replaces the list of plugins with a longer copy. Akka.NET's own actors are starting already, and its <c>Register</c> changes the list
+    /// that they enumerate.
+    /// </summary>
+    public void AddTo(ActorProducerPipelineResolver resolver)
+    {
+        ref var plugins = ref GetPlugins(resolver);
+        Volatile.Write(ref plugins, [.. plugins, this]);
+    }
+
     public override void AfterIncarnated(ClusterSingletonManager actor, IActorContext context)
     {
         context.Stop(context.Self);
@@ -18,4 +29,7 @@ internal sealed class SingletonRefusal(Action<int, string> exit) : ActorProducer
             + "replicas that cannot reach each other would each run the actor. Replace it with a typed service behind AddRoute, or use "
             + "UsePostgres and mesh.node.seeds instead of UsePostgresCluster.");
     }
+
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_plugins")]
+    private static extern ref List<IActorProducerPlugin> GetPlugins(ActorProducerPipelineResolver resolver);
 }

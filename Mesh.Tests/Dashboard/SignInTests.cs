@@ -169,6 +169,19 @@ public sealed class SignInTests
         Assert.Equal(HttpStatusCode.Redirect, page.StatusCode);
     }
 
+    [Theory]
+    [InlineData("/sign-out")]
+    [InlineData("/background/stop")]
+    [InlineData("/background/control")]
+    public async Task Get_OfAnAddressThatOnlyReceivesForms_LeadsToTheFirstPage(string path)
+    {
+        await using var gateway = await DashboardGateway.StartAsync(DashboardGateway.Tokens);
+
+        using var response = await gateway.Browser.GetAsync(path);
+
+        Assert.Equal("/", response.Headers.Location?.ToString());
+    }
+
     [Fact]
     public async Task SignOut_WithACopyOfTheCookie_EndsTheSessionOfTheCopyAndKeepsTheTarget()
     {

@@ -37,6 +37,7 @@ internal static class DashboardEndpoints
             app.MapMethods(SignInPages.OutPath, Sending, PassAsync),
             .. OperatorPaths.Forms.Select(path => app.MapMethods(path, Sending, PassAsync)),
             .. OperatorPaths.All.Select(path => app.MapGet(path, PassAsync)),
+            .. OperatorPaths.Forms.Append(SignInPages.OutPath).Except(OperatorPaths.All).Select(path => app.MapGet(path, RedirectToRoot)),
             app.MapMethods($"{Asset.Folder}{{name}}", Reading, PassAsync),
             app.Map("/_blazor/{**rest}", (RequestDelegate)PassAsync), // any method, because WebSockets over HTTP/2 do not begin with GET
         ];
@@ -48,6 +49,13 @@ internal static class DashboardEndpoints
         context.RequestServices.GetRequiredService<GatewayOptions>().Dashboard && IsBrowser(context.Request)
             ? PassAsync(context)
             : StateResponse.WriteAsync(context, RootDocument.Below(RootPath.Of(context)), GatewayJson.RelaxedEscaping.RootDocument);
+
+    /// <summary>The browser shows the address of a form after an error, and a user may open that address again.</summary>
+    private static Task RedirectToRoot(HttpContext context)
+    {
+        context.Response.Redirect(RootPath.Of(context));
+        return Task.CompletedTask;
+    }
 
     private static Task PassAsync(HttpContext context)
     {

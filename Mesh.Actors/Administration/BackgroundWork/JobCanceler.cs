@@ -1,7 +1,6 @@
 using Mesh.Background;
 using Mesh.Keys;
 using Mesh.Primitives;
-using Mesh.Services;
 using Mesh.Storage;
 using Mesh.Telemetry;
 
@@ -10,7 +9,7 @@ namespace Mesh.Administration;
 /// <summary>Cancels a job for an operator. Thread-safe.</summary>
 /// <remarks>The cancellation is stored before the attempt is signaled, so an attempt that misses the signal is not retried either.</remarks>
 internal sealed class JobCanceler(
-    WorkStore store, JobReader reader, Admitter admitter, JobNotices notices, IMeshState state, NodeContext node, ServiceHosts hosts,
+    WorkStore store, JobReader reader, Admitter admitter, JobNotices notices, IMeshState state, NodeContext node, RunningJobs attempts,
     Func<INodeQueryClient> getClient)
 {
     /// <summary>The inbox needs the ID only to recognize a retry of the same send.</summary>
@@ -55,7 +54,7 @@ internal sealed class JobCanceler(
         // Nodes that do not answer are ignored.
         foreach (var attempt in (await ListJobsAsync(key).ConfigureAwait(false)).Where(job => job.IsHeld && numbers.Contains(job.Seq)))
         {
-            var query = new CancelJobQuery(key.Service, key.Key, attempt.Seq);
+            var query = new CancelJobQuery(key.Service, key.Key, attempt.Seq, attempt.Id);
             await getClient().AskAllAsync(NodeQueryKinds.CancelJob, query, CancellationToken.None).ConfigureAwait(false);
         }
 
@@ -70,14 +69,7 @@ internal sealed class JobCanceler(
     /// <summary>Answers the query of a node, which may be this node.</summary>
     public Nothing Signal(CancelJobQuery query)
     {
-        foreach (var activation in hosts.Keyed.Where(host => host.Definition.Name == query.Service).SelectMany(host => host.HangWatch.ListBusy()))
-        {
-            if (activation.Key == query.Key && activation.Method is { Job: { } job } method && method.Number == query.Number)
-            {
-                job.Cancel(node.RequestClock.Monotonic());
-            }
-        }
-
+        attempts.Cancel(new(query.Service, query.Key), new(query.Number, query.Id), node.RequestClock.Monotonic());
         return Nothing.Instance;
     }
 

@@ -68,4 +68,4 @@ internal sealed record RunningWork(
 }
 
 /// <summary>Names the row of a job that an operator has canceled. A later job with the same ID has another number.</summary>
-internal sealed record CancelJobQuery(string Service, string Key, long Number);
+internal sealed record CancelJobQuery(string Service, string Key, long Number, Guid? Id);

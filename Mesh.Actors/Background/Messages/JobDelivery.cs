@@ -1,11 +1,12 @@
 using Mesh.Keys;
+using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Storage;
 
 namespace Mesh.Background;
 
 /// <summary>Runs one attempt of a job, for a key's mailbox turn and for a worker. Thread-safe.</summary>
-internal sealed class JobDelivery(MessageCall calls, Admitter admitter, JobCounts counts, DelayCounts delays)
+internal sealed class JobDelivery(MessageCall calls, Admitter admitter, JobCounts counts, DelayCounts delays, RunningJobs attempts)
 {
     /// <summary>How long the run of a schedule waits before it checks again whether another run has ended.</summary>
     private static readonly TimeSpan OverlapPause = TimeSpan.FromSeconds(1);
@@ -33,7 +34,20 @@ internal sealed class JobDelivery(MessageCall calls, Admitter admitter, JobCount
             delays.Add(key.Service, DelayOutcome.Due);
         }
 
-        var running = new RunningJob();
+        var running = attempts.Begin(job, context.Clock.Monotonic());
+        try
+        {
+            return await CallAsync(context, attempt, changes, turn, running).ConfigureAwait(false);
+        }
+        finally
+        {
+            attempts.End(job, running);
+        }
+    }
+
+    private async Task<AttemptResult> CallAsync(IAttemptScope context, JobAttempt attempt, KeyChanges changes, RunningTurn turn, RunningJob running)
+    {
+        var (key, job, started) = (context.Key, attempt.Job, context.Clock.GetUtcNow());
         var result = await calls.RunAsync(context, job, changes, turn, attempt.Final, running).ConfigureAwait(false);
         if (result.End != AttemptEnd.Succeeded)
         {

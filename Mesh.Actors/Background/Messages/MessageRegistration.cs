@@ -10,6 +10,7 @@ internal static class MessageRegistration
     public static void AddMessages(this IServiceCollection services)
     {
         services.AddSingleton<MessageCall>();
+        services.AddSingleton<RunningJobs>();
         services.AddSingleton<JobDelivery>();
         services.AddSingleton<BatchCheck>();
         services.AddSingleton<MailboxFactory>();

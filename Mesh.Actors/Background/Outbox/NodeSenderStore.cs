@@ -9,6 +9,8 @@ namespace Mesh.Background;
 internal sealed class NodeSenderStore(StoreConnection connection, StorePeers peers, MessageReceivers receivers, NodeContext node)
     : SenderStore
 {
+    private readonly OfferLimit _offerLimit = new(node.RequestClock);
+
     public override IStoreProvider Provider => connection.Provider ?? throw new InvalidOperationException(
         "Cannot send durable messages, because this node has no store. Call UsePostgresCluster. In seed mode, set mesh.state.postgres or "
         + "mesh.state.store = sqlite, and also mesh.state.always-open = on if the node has no stateful service.");
@@ -51,12 +53,15 @@ internal sealed class NodeSenderStore(StoreConnection connection, StorePeers pee
 
     public override RunOffer? TryOfferRun(OutgoingMessage message)
     {
-        var offer = node.IsResetting || receivers.Notices.IsPaced(message)
-            ? null
-            : receivers.Local.TryOfferRun(message, node.RequestClock.GetUtcNow());
-        return offer is null
-            ? null
-            : offer with { OnCommitted = row => RunAsNode(() => offer.OnCommitted(row)), OnUnknown = () => RunAsNode(offer.OnUnknown) };
+        var isJob = message.Kind == WorkKind.Job;
+        if (node.IsResetting || receivers.Notices.IsPaced(message) || (!isJob && _offerLimit.HasOverdueOffer)
+            || receivers.Local.TryOfferRun(message, node.RequestClock.GetUtcNow()) is not { } offer)
+        {
+            return null;
+        }
+
+        var asNode = offer with { OnCommitted = row => RunAsNode(() => offer.OnCommitted(row)), OnUnknown = () => RunAsNode(offer.OnUnknown) };
+        return isJob ? asNode : _offerLimit.Apply(asNode, () => Notify([message]));
     }
 
     public override Task? QueueNotifications(IReadOnlyList<OutgoingMessage> messages) =>

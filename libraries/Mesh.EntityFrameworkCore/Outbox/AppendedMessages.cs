@@ -17,9 +17,6 @@ namespace Mesh.EntityFrameworkCore.Outbox;
 /// <param name="store">The store of the sender.</param>
 internal sealed class AppendedMessages(DbContext context, List<OutgoingMessage> messages, SenderStore store)
 {
-    /// <summary>A connection that was open before can have a transaction that EF Core does not know.</summary>
-    private readonly bool _opensConnection = context.GetService<IRelationalConnection>().DbConnection.State == ConnectionState.Closed;
-
     private DbCommand? _command;
     private bool _hasNoTransaction;
     private RunOffer? _offer;
@@ -27,6 +24,10 @@ internal sealed class AppendedMessages(DbContext context, List<OutgoingMessage> 
     private long? _marked;
 
     public IReadOnlyList<OutgoingMessage> Messages => messages;
+
+    /// <summary>Whether Mesh knows all that happens to the command. An open connection can have a transaction that EF Core does not know.</summary>
+    public bool IsPlain { get; } =
+        context.GetService<IRelationalConnection>().DbConnection.State == ConnectionState.Closed && !ApplicationInterceptors.CanSeeCommands(context);
 
     /// <summary>Whether an earlier attempt had these messages. The node may still be searching for the mark of that attempt.</summary>
     public required bool IsRepetition { private get; init; }
@@ -46,7 +47,7 @@ internal sealed class AppendedMessages(DbContext context, List<OutgoingMessage> 
     {
         (AwaitsCommand, _command) = (false, command);
         _hasNoTransaction = ContextServices.FindTransaction(context) is null && ContextServices.FindAmbientTransaction(context) is null;
-        _offer = _hasNoTransaction && _opensConnection && !IsRepetition && messages is [var only] ? store.TryOfferRun(only) : null;
+        _offer = _hasNoTransaction && IsPlain && !IsRepetition && messages is [var only] ? store.TryOfferRun(only) : null;
         PostgresOutbox.Append(command, address, messages, _offer);
     }
 
@@ -71,32 +72,32 @@ internal sealed class AppendedMessages(DbContext context, List<OutgoingMessage> 
     }
 
     /// <summary>Called when the last batch has succeeded.</summary>
+    /// <exception cref="InvalidOperationException">The command has run without the insert of the messages.</exception>
     public void OnExecuted()
     {
-        IsExecuted = true;
+        IsExecuted = _hasAnswer;
         EndOffer(_hasAnswer, _marked);
+        if (!_hasAnswer)
+        {
+            throw new InvalidOperationException(
+                $"Cannot store the message '{messages[0].Method}' to '{messages[0].To.Service}', because an interceptor has removed its insert "
+                + "from the command of the save. Let the interceptor keep all statements of that command.");
+        }
     }
 
     /// <summary>Called when the last batch has failed. Only an error from the server proves that its command was rolled back.</summary>
-    /// <exception cref="InvalidOperationException">The command has stored the messages, but not its row.</exception>
-    public void OnFailed(Exception exception)
+    /// <returns>Whether the messages may have been committed.</returns>
+    public bool OnFailed(Exception exception)
     {
         var isRolledBack = exception.InnerException is PostgresException { InvariantSeverity: "ERROR" };
         EndOffer(isRolledBack, marked: null);
         if (!_hasNoTransaction || isRolledBack)
         {
-            return;
+            return false;
         }
 
         store.Notify(messages);
-        if (exception is DbUpdateConcurrencyException && _opensConnection)
-        {
-            throw new InvalidOperationException(
-                $"The message '{messages[0].Method}' to '{messages[0].To.Service}' is stored, but the database has skipped the insert of the "
-                + "same save, because of a new trigger or of an interceptor. Further saves of this table have a transaction. If an interceptor "
-                + "skips inserts, set Database.AutoTransactionBehavior to Always.",
-                exception);
-        }
+        return true;
     }
 
     private void EndOffer(bool isKnown, long? marked)

@@ -18,13 +18,15 @@ internal sealed class LastBatch(ModificationCommandBatch? rows, AppendedMessages
     public override IReadOnlyList<IReadOnlyModificationCommand> ModificationCommands => rows?.ModificationCommands ?? [];
 
     /// <summary>One command is atomic. But EF Core finds a concurrency conflict only after the command, so only an insert can do without.</summary>
-    public override bool RequiresTransaction => rows is not (null or ReaderModificationCommandBatch
+    public override bool RequiresTransaction => rows is not null && !(messages.IsPlain && IsOneInsert);
+
+    public override bool AreMoreBatchesExpected => false;
+
+    private bool IsOneInsert => rows is ReaderModificationCommandBatch
     {
         RequiresTransaction: false,
         ModificationCommands: [{ EntityState: EntityState.Added, StoreStoredProcedure: null }],
-    });
-
-    public override bool AreMoreBatchesExpected => false;
+    };
 
     public override bool TryAddCommand(IReadOnlyModificationCommand modificationCommand) => throw new NotSupportedException();
 
@@ -75,12 +77,16 @@ internal sealed class LastBatch(ModificationCommandBatch? rows, AppendedMessages
         }
         catch (Exception exception)
         {
-            if (exception is DbUpdateConcurrencyException && !RequiresTransaction)
+            if (messages.OnFailed(exception) && exception is DbUpdateConcurrencyException && !RequiresTransaction)
             {
-                tables.OnSkipped(connection, ModificationCommands[0]);
+                var (insert, first) = (ModificationCommands[0], messages.Messages[0]);
+                tables.OnSkipped(connection, insert);
+                throw new InvalidOperationException(
+                    $"The message '{first.Method}' to '{first.To.Service}' is stored without its row, because a new trigger or rule of "
+                    + $"{insert.TableName} has skipped that row. Further saves of this process have a transaction. Restart the other processes.",
+                    exception);
             }
 
-            messages.OnFailed(exception);
             throw;
         }
 

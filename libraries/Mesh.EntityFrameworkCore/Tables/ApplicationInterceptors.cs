@@ -11,25 +11,17 @@ internal static class ApplicationInterceptors
     /// Whether an interceptor runs between Mesh's <c>SavingChanges</c> and the first command of a save. Such an interceptor can use the
     /// transaction or replace the command, so the transaction must already be guarded.
     /// </summary>
-    public static bool CanSeeBegin(DbContext context)
-    {
-        var configured = context.GetService<IDbContextOptions>().FindExtension<CoreOptionsExtension>()?.Interceptors ?? [];
-        var followsMesh = false;
+    public static bool CanSeeBegin(DbContext context) => CanSeeCommands(context)
+        || List(context).SkipWhile(interceptor => interceptor is not TableInterceptor)
+            .Any(interceptor => interceptor is ISaveChangesInterceptor && IsForeign(interceptor));
 
-        // EF Core calls the interceptors of its plugins first.
-        foreach (var interceptor in context.GetService<IEnumerable<IInterceptor>>().Concat(configured))
-        {
-            if (interceptor.GetType().Assembly == typeof(TableInterceptor).Assembly)
-            {
-                followsMesh |= interceptor is TableInterceptor;
-            }
-            else if (interceptor is IDbConnectionInterceptor or IDbTransactionInterceptor or IDbCommandInterceptor
-                || (followsMesh && interceptor is ISaveChangesInterceptor))
-            {
-                return true;
-            }
-        }
+    /// <summary>Whether an interceptor can change the commands of a save, or begin a transaction around them.</summary>
+    public static bool CanSeeCommands(DbContext context) => List(context)
+        .Any(interceptor => interceptor is IDbConnectionInterceptor or IDbTransactionInterceptor or IDbCommandInterceptor && IsForeign(interceptor));
 
-        return false;
-    }
+    /// <summary>EF Core calls the interceptors of its plugins first.</summary>
+    private static IEnumerable<IInterceptor> List(DbContext context) => context.GetService<IEnumerable<IInterceptor>>()
+        .Concat(context.GetService<IDbContextOptions>().FindExtension<CoreOptionsExtension>()?.Interceptors ?? []);
+
+    private static bool IsForeign(IInterceptor interceptor) => interceptor.GetType().Assembly != typeof(TableInterceptor).Assembly;
 }

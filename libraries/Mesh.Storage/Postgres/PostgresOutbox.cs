@@ -9,7 +9,7 @@ namespace Mesh.Storage.Postgres;
 /// <summary>Inserts messages into the view <c>mesh_outbox</c> on an application's connection, and explains the view's errors.</summary>
 internal static class PostgresOutbox
 {
-    /// <summary>The name of the result of an insert with a <see cref="RunOffer"/>: the number of the marked row, or null.</summary>
+    /// <summary>The name of the result of an appended insert: the number of the row that a <see cref="RunOffer"/> has marked, or null.</summary>
     public const string MarkedColumn = "mesh_marked";
 
     private const string Columns = "id, service, key, method, args, kind, state, name, due, envelope";
@@ -34,9 +34,13 @@ internal static class PostgresOutbox
     /// <param name="outbox">The view.</param>
     /// <param name="messages">The messages, with their IDs, in their order.</param>
     /// <param name="offer">Marks the only message of a command that commits by itself; null to mark none.</param>
-    public static void Append(DbCommand command, OutboxAddress outbox, IReadOnlyList<OutgoingMessage> messages, RunOffer? offer) =>
-        command.CommandText += (offer?.Mark is RunMark.Take ? UseIndexes : "")
-            + CreateInsert(new(command.Parameters, hasNames: true), outbox, messages, offer);
+    public static void Append(DbCommand command, OutboxAddress outbox, IReadOnlyList<OutgoingMessage> messages, RunOffer? offer)
+    {
+        // An interceptor can have added a comment, or removed the last semicolon.
+        var separator = command.CommandText.AsSpan().TrimEnd() is [] or [.., ';'] ? "\n" : "\n;";
+        var insert = CreateInsert(new(command.Parameters, hasNames: true), outbox, messages, offer);
+        command.CommandText += $"{separator}{(offer?.Mark is RunMark.Take ? UseIndexes : "")}{insert} returning seq as {MarkedColumn};\n";
+    }
 
     /// <summary>Returns a message with a remedy if the view has caused an error; otherwise null.</summary>
     public static string? Explain(PostgresException error, OutboxAddress outbox)
@@ -98,7 +102,7 @@ internal static class PostgresOutbox
             RunMark.Lease lease => ("lease_until", values.Add(NpgsqlDbType.TimestampTz, lease.Until.UtcDateTime)),
             _ => throw new UnreachableException(),
         };
-        return $"{insert}, {columns}) values ({database}, {row}, {mark}) returning seq as {MarkedColumn}";
+        return $"{insert}, {columns}) values ({database}, {row}, {mark})";
     }
 
     /// <summary>Adds parameters to a command, and returns their placeholders.</summary>

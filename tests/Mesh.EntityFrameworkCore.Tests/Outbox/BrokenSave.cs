@@ -1,5 +1,7 @@
 using System.Data.Common;
 using Microsoft.EntityFrameworkCore.Diagnostics;
+using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.Extensions.DependencyInjection;
 using Npgsql;
 
 namespace Mesh.EntityFrameworkCore.Tests.Outbox;
@@ -22,6 +24,7 @@ internal sealed class BrokenSave : DbCommandInterceptor
 {
     private SavePoint? _point;
     private Func<Task>? _action;
+    private Func<Task>? _beforeAnswer;
     private NpgsqlCommand? _inTransit;
 
     /// <summary>The text of the last command that had a message.</summary>
@@ -30,6 +33,9 @@ internal sealed class BrokenSave : DbCommandInterceptor
     /// <param name="point">The point.</param>
     /// <param name="action">Runs at that point, before the connection is lost.</param>
     public void Arm(SavePoint point, Func<Task>? action = null) => (_point, _action) = (point, action);
+
+    /// <summary>Runs an action after the next commit, before the save gets its answer.</summary>
+    public void DelayAnswer(Func<Task> action) => _beforeAnswer = action;
 
     /// <summary>Runs the command that is in transit, if there is one.</summary>
     public async Task DeliverAsync(string connectionString)
@@ -57,6 +63,7 @@ internal sealed class BrokenSave : DbCommandInterceptor
     public override async ValueTask<InterceptionResult> DataReaderClosingAsync(
         DbCommand command, DataReaderClosingEventData eventData, InterceptionResult result)
     {
+        await (Interlocked.Exchange(ref _beforeAnswer, null)?.Invoke() ?? Task.CompletedTask);
         await (_point == SavePoint.AfterCommit && HasMessage(command) ? BreakAsync() : Task.CompletedTask);
         return result;
     }
@@ -68,5 +75,19 @@ internal sealed class BrokenSave : DbCommandInterceptor
         _point = null;
         await (_action?.Invoke() ?? Task.CompletedTask);
         throw new NpgsqlException("Exception while reading from stream", new IOException());
+    }
+
+    /// <summary>Calls the host's <see cref="BrokenSave"/> without registering it, which would give each save a transaction.</summary>
+    internal sealed class Hidden(IEnumerable<IInterceptor> others, IEnumerable<IInterceptorAggregator> aggregators, IDbContextOptions options)
+        : IInterceptors
+    {
+        private readonly IInterceptor[] _all = List(others, options.FindExtension<CoreOptionsExtension>()!);
+
+        public TInterceptor? Aggregate<TInterceptor>()
+            where TInterceptor : class, IInterceptor =>
+            (TInterceptor?)aggregators.Single(aggregator => aggregator.InterceptorType == typeof(TInterceptor)).AggregateInterceptors(_all);
+
+        private static IInterceptor[] List(IEnumerable<IInterceptor> others, CoreOptionsExtension core) =>
+            [.. others, .. core.Interceptors ?? [], core.ApplicationServiceProvider!.GetRequiredService<BrokenSave>()];
     }
 }

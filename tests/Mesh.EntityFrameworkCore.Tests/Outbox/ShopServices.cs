@@ -62,6 +62,9 @@ public interface IRelay
 
     /// <summary>Calls the journal, without a message.</summary>
     ValueTask Note(string key);
+
+    /// <summary>Returns after ten seconds, unless it is canceled.</summary>
+    ValueTask Wait(CancellationToken cancellationToken);
 }
 
 [MeshService("jornal")]
@@ -113,6 +116,8 @@ internal sealed class RelayService(ShopDb db, IMesh mesh) : IRelay
     public ValueTask Send(string key) => mesh.SendAsync(messages => messages.To<IJournal>(key).Send(journal => journal.Add("sent")));
 
     public ValueTask Note(string key) => mesh.Get<IJournal>(key).Add("relayed");
+
+    public async ValueTask Wait(CancellationToken cancellationToken) => await Task.Delay(TimeSpan.FromSeconds(10), cancellationToken);
 
     public async ValueTask Save(string key)
     {

@@ -1,11 +1,12 @@
+using Dapper;
 using Mesh.Background;
 using Mesh.EntityFrameworkCore.Tests.Support;
 using Mesh.Storage;
-using Mesh.Storage.Postgres;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.EntityFrameworkCore.Update;
 using Microsoft.Extensions.DependencyInjection;
+using Npgsql;
 
 namespace Mesh.EntityFrameworkCore.Tests.Outbox;
 
@@ -198,13 +199,103 @@ public sealed class SingleCommandTests(SharedPostgres postgres, PgBouncer pooler
     public async Task Save_ConnectionHasATransactionThatEfCoreDoesNotKnow_StartsNothing()
     {
         await StartAsync();
-        var db = Prepare(isJob: true);
+        var db = _app.CreateContext();
+        db.Messages().Enqueue<IRelay>(relay => relay.Note("a"));
         await db.Database.OpenConnectionAsync();
 
         await using (await db.Database.GetDbConnection().BeginTransactionAsync())
         {
             await db.SaveChangesAsync();
         }
+
+        await AssertNothingIsStoredAsync();
+    }
+
+    [PostgresFact]
+    public async Task Save_WaitsForALock_LetsOtherMessagesOfTheKeyRun()
+    {
+        await StartAsync();
+        await using var holder = new NpgsqlConnection($"{_app.ConnectionString};Pooling=false");
+        await holder.OpenAsync();
+        await using var transaction = await holder.BeginTransactionAsync();
+        await holder.ExecuteScalarAsync<int>("""lock table shop."Orders"; select 1""");
+        var blocked = Prepare(isJob: false).SaveChangesAsync();
+        await Eventually.Async(() => _broken.LastCommand.Length > 0, () => "the save has sent no command", TimeSpan.FromMinutes(1));
+        AssertWasOffered();
+
+        await _app.Services.GetRequiredService<IMesh>().SendAsync(messages => messages.To<IJournal>("a").Send(journal => journal.Add("other")));
+        _app.Clock.Advance(TimeSpan.FromSeconds(1));
+
+        await _app.ExpectAsync("a", "loaded other");
+        await transaction.RollbackAsync();
+        await blocked;
+        await _app.ExpectAsync("a", "loaded other relayed");
+        Assert.Equal(0, await _app.QueryAsync("select count(*) from suspects"));
+    }
+
+    [PostgresFact]
+    public async Task CancelJobAsync_BeforeTheSaveHasItsAnswer_SignalsTheJob()
+    {
+        await StartAsync();
+        var db = _app.CreateContext();
+        var id = db.Messages().Enqueue<IRelay>(relay => relay.Wait(default));
+        _broken.DelayAnswer(async () => Assert.True(await _app.Services.GetRequiredService<IMesh>().CancelJobAsync<IRelay>(id)));
+
+        await db.SaveChangesAsync();
+
+        AssertWasOffered();
+        await _app.Cluster.WaitUntilIdleAsync();
+        Assert.Equal(MeshJobState.Canceled, (await _app.Cluster.FindJobAsync<IRelay>(id))?.State);
+    }
+
+    [PostgresTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Save_InterceptorAddsCommentsAndTrimsSemicolons_RunsTheWorkOnce(bool isJob)
+    {
+        await StartAsync(interceptors: new SaveRewriter(text => $"{text.TrimEnd().TrimEnd(';')} -- app=shop", text => $"{text}select 1"));
+
+        await Prepare(isJob).SaveChangesAsync();
+
+        await AssertRanOnceAsync(isJob);
+    }
+
+    [PostgresFact]
+    public async Task Save_InterceptorRemovesTheMessages_FailsAndStoresNothing()
+    {
+        await StartAsync(interceptors: new SaveRewriter(text => text, text => text[..text.IndexOf(';', StringComparison.Ordinal)]));
+
+        var error = await Assert.ThrowsAsync<InvalidOperationException>(() => Prepare(isJob: true).SaveChangesAsync());
+
+        Mentions.All(error.Message, "interceptor");
+        await AssertNothingIsStoredAsync();
+    }
+
+    [PostgresFact]
+    public async Task Save_ConnectionIsOpenAndTriggerIsNew_StoresNoMessage()
+    {
+        await StartAsync();
+        await Prepare(isJob: false).SaveChangesAsync();
+        await AddTriggerAsync("trigger test before insert", "", "return null");
+        var db = Prepare(isJob: false);
+        await db.Database.OpenConnectionAsync();
+
+        await Assert.ThrowsAsync<DbUpdateConcurrencyException>(() => db.SaveChangesAsync());
+
+        await AssertRanOnceAsync(isJob: false);
+    }
+
+    [PostgresTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Save_InterceptorBeginsATransaction_StartsNothingBeforeTheCommit(bool isJob)
+    {
+        await StartAsync(interceptors: new TransactionStarter());
+        var db = Prepare(isJob);
+        db.ChangeTracker.Entries<Order>().Single().State = EntityState.Detached;
+
+        await db.SaveChangesAsync();
+        await db.Database.RollbackTransactionAsync();
 
         await AssertNothingIsStoredAsync();
     }
@@ -221,13 +312,14 @@ public sealed class SingleCommandTests(SharedPostgres postgres, PgBouncer pooler
 
     private static int SaveSynchronously(ShopDb db) => db.SaveChanges();
 
-    private async Task StartAsync(string? connection = null, bool retries = false)
+    private async Task StartAsync(string? connection = null, bool retries = false, params IInterceptor[] interceptors)
     {
         connection ??= await postgres.CreateDatabaseAsync();
-        _app = await ShopApp.StartWithTablesAsync(connection, services => services.AddDbContextPool<ShopDb>(options => options
+        _app = await ShopApp.StartWithTablesAsync(connection, services => services.AddSingleton(_broken).AddDbContextPool<ShopDb>(options => options
             .UseNpgsql(connection, npgsql => _ = retries ? npgsql.EnableRetryOnFailure(1, TimeSpan.Zero, null) : npgsql)
             .ConfigureWarnings(warnings => warnings.Default(WarningBehavior.Throw).Log(CoreEventId.ManyServiceProvidersCreatedWarning))
-            .AddInterceptors(_broken)
+            .ReplaceService<IInterceptors, BrokenSave.Hidden>()
+            .AddInterceptors(interceptors)
             .UseMeshOutbox()));
         await _app.QueryAsync(RecordSuspects);
         await _app.Cluster.Get<IJournal>("a").Add("loaded");
@@ -275,7 +367,7 @@ public sealed class SingleCommandTests(SharedPostgres postgres, PgBouncer pooler
         create {kind} on shop."Orders" {options} for each row execute function test()
         """);
 
-    private void AssertWasOffered() => Assert.Contains(PostgresOutbox.MarkedColumn, _broken.LastCommand, StringComparison.Ordinal);
+    private void AssertWasOffered() => Assert.Matches("taken_at|lease_until", _broken.LastCommand);
 
     private async Task AssertRanOnceAsync(bool isJob, bool mayHaveCrashed = false)
     {

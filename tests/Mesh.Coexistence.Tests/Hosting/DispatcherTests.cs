@@ -53,6 +53,23 @@ public sealed class DispatcherTests
         Assert.NotNull(SetUser(host));
     }
 
+    [Fact]
+    public async Task Ask_ActorOnThePredefinedTaskDispatcher_DoesNotRunInTheSendersContext()
+    {
+        await using var nodes = new RealNodes();
+        var host = await nodes.StartAsync(mesh => mesh.AddContext<Tenant>());
+        var user = new AsyncLocal<string>();
+        var actor = host.Services.GetRequiredService<ActorSystem>()
+            .ActorOf(Props.Create(() => new UserReader(user)).WithDispatcher("akka.actor.task-dispatcher"));
+
+        user.Value = "anna";
+
+        for (var asked = 0; asked < 20; asked++) // only a message to an idle actor wakes it
+        {
+            Assert.Equal("nobody", await actor.Ask<string>("who", TimeSpan.FromMinutes(1)));
+        }
+    }
+
     private static MeshBuilder Configure(MeshBuilder mesh, string setting) => mesh.ConfigureAkka(akka => akka.AddHocon(setting, HoconAddMode.Prepend));
 
     private static IMesh SetUser(IHost host) =>
@@ -69,6 +86,11 @@ public sealed class DispatcherTests
     }
 
     public sealed record Tenant(string Name);
+
+    public sealed class UserReader(AsyncLocal<string> user) : UntypedActor
+    {
+        protected override void OnReceive(object message) => Sender.Tell(user.Value ?? "nobody");
+    }
 
     public sealed class Vault : IVault
     {

@@ -31,7 +31,7 @@ internal sealed class DispatcherCheck(bool hasOwnContext, IServiceProvider provi
     private static IEnumerable<string> FindContextSharing(Config given) => SettingsTree.Leaves(given)
         .Where(setting => !IsForAkkasOwnActors(setting.Key))
         .Where(setting => (SettingsTree.Parts(setting.Key).Last(), setting.Value.Text)
-            is ("executor", "channel-executor" or "task-executor") or ("type", "TaskDispatcher") or ("dispatcher", "akka.actor.task-dispatcher"))
+            is ("executor", "channel-executor" or "task-executor") or ("type", "TaskDispatcher"))
         .Select(setting => $"{setting.Key} = {setting.Value.Text} runs an actor in the request context of the sender that has woken it, so "
             + "the actor could call services as another user. Remove the setting, or use executor = fork-join-executor.");
 

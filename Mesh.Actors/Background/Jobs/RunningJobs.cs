@@ -46,7 +46,8 @@ internal sealed class RunningJobs
         RunningJob? attempt;
         lock (_lock)
         {
-            if (!_running.TryGetValue((key, job), out attempt) && _canceled.TryAdd((key, job), true) && _canceled.Count > MaxKeptSignals)
+            attempt = _running.GetValueOrDefault((key, job));
+            if (_canceled.TryAdd((key, job), true) && _canceled.Count > MaxKeptSignals)
             {
                 _canceled.RemoveAt(0);
             }

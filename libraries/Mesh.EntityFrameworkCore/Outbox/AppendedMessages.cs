@@ -26,8 +26,8 @@ internal sealed class AppendedMessages(DbContext context, List<OutgoingMessage> 
     public IReadOnlyList<OutgoingMessage> Messages => messages;
 
     /// <summary>Whether Mesh knows all that happens to the command. An open connection can have a transaction that EF Core does not know.</summary>
-    public bool IsPlain { get; } =
-        context.GetService<IRelationalConnection>().DbConnection.State == ConnectionState.Closed && !ApplicationInterceptors.CanSeeCommands(context);
+    public bool IsPlain { get; } = context.GetService<IRelationalConnection>().DbConnection.State == ConnectionState.Closed
+        && !IsInKey(context) && !ApplicationInterceptors.CanSeeCommands(context);
 
     /// <summary>Whether an earlier attempt had these messages. The node may still be searching for the mark of that attempt.</summary>
     public required bool IsRepetition { private get; init; }
@@ -46,7 +46,8 @@ internal sealed class AppendedMessages(DbContext context, List<OutgoingMessage> 
     public void AppendTo(DbCommand command, OutboxAddress address)
     {
         (AwaitsCommand, _command) = (false, command);
-        _hasNoTransaction = ContextServices.FindTransaction(context) is null && ContextServices.FindAmbientTransaction(context) is null;
+        _hasNoTransaction = !IsInKey(context)
+            && ContextServices.FindTransaction(context) is null && ContextServices.FindAmbientTransaction(context) is null;
         _offer = _hasNoTransaction && IsPlain && !IsRepetition && messages is [var only] ? store.TryOfferRun(only) : null;
         PostgresOutbox.Append(command, address, messages, _offer);
     }
@@ -99,6 +100,9 @@ internal sealed class AppendedMessages(DbContext context, List<OutgoingMessage> 
         store.Notify(messages);
         return true;
     }
+
+    /// <summary>The transaction of a key's method can begin with the command itself, after the messages have been appended.</summary>
+    private static bool IsInKey(DbContext context) => MeshExecutionStrategy.Find(context)?.Session is not null;
 
     private void EndOffer(bool isKnown, long? marked)
     {

@@ -18,7 +18,8 @@ internal sealed class LastBatch(ModificationCommandBatch? rows, AppendedMessages
     public override IReadOnlyList<IReadOnlyModificationCommand> ModificationCommands => rows?.ModificationCommands ?? [];
 
     /// <summary>One command is atomic. But EF Core finds a concurrency conflict only after the command, so only an insert can do without.</summary>
-    public override bool RequiresTransaction => rows is not null && !(messages.IsPlain && IsOneInsert);
+    public override bool RequiresTransaction =>
+        messages.IsPlain ? rows is not null && !IsOneInsert : rows is not null || messages.Messages.Count > 1;
 
     public override bool AreMoreBatchesExpected => false;
 

@@ -4,7 +4,7 @@ using Mesh.Administration;
 using Mesh.Background;
 using Mesh.Configuration;
 using Mesh.Gateway.Configuration;
-using Mesh.Gateway.Dashboard.Background;
+using Mesh.Gateway.Dashboard.Forms;
 using Mesh.Gateway.Dashboard.Hosting;
 using Mesh.Gateway.Forwarding;
 using Mesh.Hosting;

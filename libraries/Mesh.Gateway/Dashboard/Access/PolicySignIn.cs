@@ -1,5 +1,4 @@
 using Mesh.Gateway.Access;
-using Mesh.Gateway.Dashboard.Hosting;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Http.Features;
 

@@ -1,4 +1,5 @@
 using Mesh.Gateway.Dashboard.Access;
+using Mesh.Gateway.Dashboard.Forms;
 using Mesh.Gateway.Dashboard.Views;
 using Mesh.Primitives;
 using Mesh.Workflows;

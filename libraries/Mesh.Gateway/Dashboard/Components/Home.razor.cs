@@ -3,6 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 using Mesh.Administration;
 using Mesh.Gateway.Dashboard.Access;
 using Mesh.Gateway.Dashboard.Background;
+using Mesh.Gateway.Dashboard.Forms;
 using Mesh.Gateway.Dashboard.Hosting;
 using Mesh.Gateway.Dashboard.Views;
 using Mesh.Membership;

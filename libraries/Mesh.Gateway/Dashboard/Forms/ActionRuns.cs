@@ -1,7 +1,6 @@
 using Mesh.Administration;
 using Mesh.Gateway.Access;
 using Mesh.Gateway.Dashboard.Access;
-using Mesh.Gateway.Dashboard.Background;
 using Mesh.Inspection;
 using Mesh.Primitives;
 

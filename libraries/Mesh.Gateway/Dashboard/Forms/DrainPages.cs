@@ -1,6 +1,5 @@
 using Mesh.Administration;
 using Mesh.Gateway.Dashboard.Access;
-using Mesh.Gateway.Dashboard.Background;
 using Mesh.Gateway.Dashboard.Components;
 
 namespace Mesh.Gateway.Dashboard.Forms;

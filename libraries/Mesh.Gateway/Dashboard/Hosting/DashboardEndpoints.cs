@@ -1,7 +1,7 @@
 using Mesh.Administration;
 using Mesh.Gateway.Configuration;
 using Mesh.Gateway.Dashboard.Access;
-using Mesh.Gateway.Dashboard.Background;
+using Mesh.Gateway.Dashboard.Forms;
 using Mesh.Gateway.Http;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 

@@ -2,7 +2,7 @@ using Mesh.Administration;
 using Mesh.Gateway.Dashboard.Views;
 using Mesh.Keys;
 
-namespace Mesh.Gateway.Dashboard.Background;
+namespace Mesh.Gateway.Dashboard.Forms;
 
 /// <summary>Resolves the node's services on use, so that the gateway's containers neither start nor dispose them.</summary>
 internal sealed class WorkServices(IServiceProvider node)

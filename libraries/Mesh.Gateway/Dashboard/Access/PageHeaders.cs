@@ -1,4 +1,4 @@
-namespace Mesh.Gateway.Dashboard.Hosting;
+namespace Mesh.Gateway.Dashboard.Access;
 
 /// <summary>
 /// Security headers of every response: browsers load and run only the dashboard's own files, and show it in no other page.

@@ -236,7 +236,13 @@ internal sealed class BoundQuery
         var json = condition.Exact is null ? _indexes.Json : QueryCondition.ExactJson;
         try
         {
-            return value.ValueKind == JsonValueKind.Null ? null : value.Deserialize(member.Encoding.OperandType, json);
+            var operand = value.ValueKind == JsonValueKind.Null ? null : value.Deserialize(member.Encoding.OperandType, json);
+
+            // System.Text.Json reads a time without an offset in the zone of the node.
+            var lacksOffset = operand is DateTimeOffset
+                && json.GetConverter(typeof(DateTimeOffset)).GetType().Assembly == typeof(JsonSerializer).Assembly
+                && value.TryGetDateTime(out var time) && time.Kind == DateTimeKind.Unspecified;
+            return lacksOffset ? new DateTimeOffset(value.GetDateTime(), TimeSpan.Zero) : operand;
         }
         catch (Exception exception) when (exception is JsonException or InvalidOperationException or FormatException)
         {

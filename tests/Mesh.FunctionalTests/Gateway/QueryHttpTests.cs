@@ -15,6 +15,8 @@ public sealed class QueryHttpTests(QueryCluster cluster) : IClassFixture<QueryCl
     [InlineData("""{"where":[{"member":"owner","op":"startsWith","value":"an"}],"orderBy":"cents"}""", "globex/1 acme/1")]
     [InlineData("""{"where":[{"member":"owner","op":"notIn","value":[null,"nobody"]}]}""", "acme/1 acme/2 globex/1")]
     [InlineData("""{"where":[{"member":"owner","op":"ne","value":null}],"orderBy":"$key"}""", "acme/1 acme/2 globex/1")]
+    [InlineData("""{"where":[{"member":"due","op":"eq","value":"1970-01-01T00:00"}]}""", "acme/2")]
+    [InlineData("""{"where":[{"member":"due","op":"eq","value":"1970-01-01T02:00+02:00"}]}""", "acme/2")]
     public async Task AQueryReturnsTheMatchingKeys(string query, string keys)
     {
         var (status, page) = await cluster.PostAsync("queries/ticket", query);

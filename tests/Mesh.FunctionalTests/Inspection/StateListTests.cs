@@ -43,7 +43,7 @@ public sealed class StateListTests(TicketNodes nodes) : IClassFixture<TicketNode
     }
 
     [Theory]
-    [InlineData("--where", "title = x", "'title'", "[Indexed]", "cents, owner, status")]
+    [InlineData("--where", "title = x", "'title'", "[Indexed]", "cents, due, owner, status")]
     [InlineData("--where", "status = Lost", "'status'", "Open, Closed")]
     [InlineData("--where", "status > Open", "enum", "equality")]
     [InlineData("--where", "cents = many", "'cents'", "invalid")]
@@ -79,7 +79,9 @@ public sealed class StateListTests(TicketNodes nodes) : IClassFixture<TicketNode
         var listed = "";
 
         await Eventually.Async(
-            async () => (listed = await DescribeIndexesAsync()) == "cents number true, owner string true, status enum true", () => listed, Patience);
+            async () => (listed = await DescribeIndexesAsync()) == "cents number true, due instant true, owner string true, status enum true",
+            () => listed,
+            Patience);
 
         Mentions.All(await nodes.GetOutputAsync("indexes"), "ticket", "cents", "complete");
         Mentions.All(await nodes.GetOutputAsync("indexes", "other"), "no index");

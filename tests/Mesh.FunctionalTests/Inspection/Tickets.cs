@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Mesh.FunctionalTests.Inspection;
 
 /// <summary>A service with indexes and two collections.</summary>
@@ -33,6 +35,10 @@ public sealed record Ticket
     [Indexed]
     public string? Owner { get; init; }
 
+    [Indexed]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? Due { get; init; }
+
     public string Title { get; init; } = "";
 }
 
@@ -45,7 +51,7 @@ public sealed class TicketService(
     public static async Task SeedAsync(IMesh mesh)
     {
         await mesh.Get<ITicket>("acme/1").Save(new() { Status = TicketStatus.Open, Cents = 300, Owner = "anna b" });
-        await mesh.Get<ITicket>("acme/2").Save(new() { Status = TicketStatus.Closed, Cents = 100, Owner = "42" });
+        await mesh.Get<ITicket>("acme/2").Save(new() { Status = TicketStatus.Closed, Cents = 100, Owner = "42", Due = DateTimeOffset.UnixEpoch });
         await mesh.Get<ITicket>("acme/3").Save(new() { Status = TicketStatus.Open, Cents = 200 });
         await mesh.Get<ITicket>("globex/1").Save(new() { Status = TicketStatus.Open, Cents = 50, Owner = "anton" });
     }

@@ -129,13 +129,6 @@ internal static partial class WorkflowLog
         this ILogger log, Exception? exception, string key, string service, string request, string why);
 
     [LoggerMessage(
-        2565,
-        LogLevel.Warning,
-        "Cancellation incomplete: more than {Max} sent starts wait for key '{Key}' of '{Service}', and only the oldest {Max} were "
-        + "stopped. Cancel or terminate the instance again when its backlog is smaller.")]
-    public static partial void TooManyWaitingStarts(this ILogger log, int max, string key, string service);
-
-    [LoggerMessage(
         2566,
         LogLevel.Warning,
         "Start ignored: the instance '{Key}' of '{Service}' was canceled or terminated before it began, and stays so. To run it, start it "

@@ -9,6 +9,7 @@ internal readonly struct WaitingStarts(WorkflowEngine engine, string key, Instan
     private InstanceEvents Events => new(engine.Definition, key, store.Now);
 
     /// <summary>Records the waiting starts. If there is no instance, stores one that has ended, so that callers see the outcome.</summary>
+    /// <exception cref="MeshException">More starts wait than the instance can record.</exception>
     public async ValueTask StopAsync(StoredError error)
     {
         var (instance, ownNumber) = (store.Instance, store.Message?.Seq ?? long.MaxValue);
@@ -16,12 +17,13 @@ internal readonly struct WaitingStarts(WorkflowEngine engine, string key, Instan
         var starts = waiting.Where(start => start.Seq < ownNumber || instance.Stopped?.Contains(start) == true).ToList();
         if (starts.Count > StoppedStarts.MaxMessages)
         {
-            var (monitor, ownKey) = (engine.Monitor, key);
-            store.AfterCommit(() => monitor.OnTooManyWaitingStarts(ownKey));
+            throw MeshException.Refused(
+                "too-many-starts",
+                $"Cannot stop the instance '{key}', because more than {StoppedStarts.MaxMessages} sent starts wait for it. Nothing was changed. "
+                + "Try again when those starts have arrived, or delete them with \"pbm background delete\".");
         }
 
-        var stopped = new StoppedStarts(instance.Id, error, [.. starts.Take(StoppedStarts.MaxMessages).Select(StoppedStarts.GetName)]);
-
+        var stopped = new StoppedStarts(instance.Id, error, [.. starts.Select(StoppedStarts.GetName)]);
         var hasDelayedStarts = await CancelDelayedAsync(ownNumber).ConfigureAwait(false);
         if ((starts.Count > 0 || hasDelayedStarts) && instance.Phase == WorkflowPhase.NotStarted)
         {

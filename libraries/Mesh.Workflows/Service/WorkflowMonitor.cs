@@ -116,9 +116,6 @@ internal sealed class WorkflowMonitor(string service, NodeContext node) : IDispo
         }
     }
 
-    /// <summary>The event is not throttled, because nothing else shows that the remaining starts will run.</summary>
-    public void OnTooManyWaitingStarts(string key) => node.Log.TooManyWaitingStarts(StoppedStarts.MaxMessages, key, service);
-
     public void OnStartIgnored(string key) => node.ThrottledLog.Of(service).StartIgnored(key, service);
 
     public void Dispose() => Blocked.Dispose();

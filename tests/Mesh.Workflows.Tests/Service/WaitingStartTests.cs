@@ -313,7 +313,7 @@ public sealed class WaitingStartTests(ITestOutputHelper output) : CaseTest(outpu
     }
 
     [Fact]
-    public async Task Cancel_WithMoreStartsThanTheLimit_Warns()
+    public async Task Cancel_WithMoreStartsThanTheLimit_IsRefused()
     {
         await HoldMessagesAsync();
         await Cluster.SendAsync(messages =>
@@ -324,10 +324,9 @@ public sealed class WaitingStartTests(ITestOutputHelper output) : CaseTest(outpu
             }
         });
 
-        await Case.CancelAsync();
+        var refusal = await Assert.ThrowsAsync<MeshException>(async () => await Case.CancelAsync());
 
-        Assert.Equal(StoppedStarts.MaxMessages, ReadStored().Stopped!.Messages.Count);
-        Assert.True(IsLogged("Cancellation incomplete", $"key '{Key}' of 'case'"));
+        Assert.Equal(("too-many-starts", WorkflowPhase.NotStarted), (refusal.Code, (await Case.GetStatusAsync()).Phase));
     }
 
     [Theory]

@@ -176,3 +176,5 @@
     href: decisions/0060-max-queue-wait.md
   - name: 61. Any replica answers a read from the key's row
     href: decisions/0061-row-reads.md
+  - name: 62. A row and its message commit in one round trip
+    href: decisions/0062-one-round-trip.md

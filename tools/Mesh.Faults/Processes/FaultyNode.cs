@@ -97,18 +97,9 @@ internal sealed partial class FaultyNode(int number, INodeNetwork network, NodeS
 
     internal Footprint? Footprint() => IsRunning ? Processes.Footprint.Of(ProcessId) : null;
 
-    internal async Task<bool> IsReadyAsync()
-    {
-        try
-        {
-            using var answer = await http.GetAsync(new Uri(Address.Gateway, "/health/ready")).ConfigureAwait(false);
-            return answer.StatusCode == HttpStatusCode.OK;
-        }
-        catch (Exception fault) when (HttpFaults.IsUnanswered(fault))
-        {
-            return false;
-        }
-    }
+    internal Task<bool> IsReadyAsync() => IsHealthyAsync("/health/ready");
+
+    internal Task<bool> IsLiveAsync() => IsHealthyAsync("/health/live");
 
     /// <summary>Whether it says that it is starved, or is too slow to say anything.</summary>
     internal async Task<bool> IsStarvedAsync() =>
@@ -224,6 +215,19 @@ internal sealed partial class FaultyNode(int number, INodeNetwork network, NodeS
         if (_process is not null)
         {
             await _process.DisposeAsync().ConfigureAwait(false);
+        }
+    }
+
+    private async Task<bool> IsHealthyAsync(string path)
+    {
+        try
+        {
+            using var answer = await http.GetAsync(new Uri(Address.Gateway, path)).ConfigureAwait(false);
+            return answer.StatusCode == HttpStatusCode.OK;
+        }
+        catch (Exception fault) when (HttpFaults.IsUnanswered(fault))
+        {
+            return false;
         }
     }
 }

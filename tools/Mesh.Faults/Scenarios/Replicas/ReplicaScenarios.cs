@@ -137,6 +137,7 @@ internal static class ReplicaScenarios
             await copy.FollowAsync(database);
             await copy.PromoteAsync();
             await staging[3].StartAsync();
+            await WaitUntilAsync(context, staging[3].IsLiveAsync); // beside the load, the start of a process can take most of the limit
             context.Promise("staging forms its own cluster", 25, await staging.AgreeWithinAsync(30, [staging[3]]));
             await context.DelayAsync(context.FullOrShort(30, 10));
             context.Promise("production has only its own nodes", 1, await cluster.AgreeWithinAsync(1, cluster.Nodes));

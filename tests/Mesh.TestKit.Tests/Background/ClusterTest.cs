@@ -44,12 +44,12 @@ public abstract class ClusterTest(ITestOutputHelper output)
     protected Task<MeshTestCluster> StartJobsAsync(Action<ServiceSettings> settings, string hocon = "") =>
         StartAsync(mesh => mesh.AddService<IJobs, JobsService>(settings), hocon);
 
-    protected Task<MeshTestCluster> StartAsync(Action<MeshBuilder> configure, string hocon = "", int nodes = 1) =>
+    protected Task<MeshTestCluster> StartAsync(Action<MeshBuilder> configure, string hocon = "", int nodes = 1, TimeSpan? timeout = null) =>
         MeshTestCluster.StartAsync(nodes, Clock, configure, new()
         {
             Hocon = hocon,
             Services = services => services.AddSingleton(Work),
-            Timeout = Timeout,
+            Timeout = timeout ?? Timeout,
             Log = line =>
             {
                 Log.Enqueue(line);

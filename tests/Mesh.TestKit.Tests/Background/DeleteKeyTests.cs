@@ -69,7 +69,9 @@ public sealed class DeleteKeyTests(ITestOutputHelper output) : ClusterTest(outpu
     [InlineData(true, 1_001)]
     public async Task DeleteKeyOrExpiry_ManySubscriptions_EndsTheNewest(bool expires, int count)
     {
-        await using var cluster = await StartAsync(mesh => mesh.AddService<IMembers, MembersService>(members => members.ExpireAfter = Day));
+        // Each subscription and its end need a commit of a topic key. That takes over a minute on a slow machine that runs other tests.
+        await using var cluster = await StartAsync(
+            mesh => mesh.AddService<IMembers, MembersService>(members => members.ExpireAfter = Day), timeout: TimeSpan.FromMinutes(5));
         string[] channels = [.. Enumerable.Range(0, count).Select(number => $"channel-{number}")];
         var (anna, ben) = (cluster.Get<IMembers>("anna"), cluster.Get<IMembers>("ben"));
         await anna.Rename("Anna");

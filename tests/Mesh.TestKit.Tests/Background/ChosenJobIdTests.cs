@@ -101,11 +101,12 @@ public sealed class ChosenJobIdTests(ITestOutputHelper output) : JobClusterTest(
         await WaitUntilAsync(() => tokens.Count == 3);
 
         Assert.True(await globex.CancelJobAsync<IReports>("export"));
+        await WaitUntilAsync(async () => await globex.FindJobAsync<IReports>("export") is { State: MeshJobState.Canceled });
         Assert.False(await globex.CancelJobAsync<IReports>("export"));
         Assert.False(await globex.CancelJobAsync<IReports>("acme/export"));
         await Assert.ThrowsAsync<MeshException>(() => globex.CancelJobAsync<IReports>(generated).AsTask());
 
-        await WaitUntilAsync(() => tokens.Count(token => token.IsCancellationRequested) == 1);
+        Assert.Single(tokens, token => token.IsCancellationRequested);
         await AssertJobAsync("globex/export", MeshJobState.Canceled);
         await AssertJobAsync("acme/export", MeshJobState.Running);
         await AssertJobAsync(generated, MeshJobState.Running);

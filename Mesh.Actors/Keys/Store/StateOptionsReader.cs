@@ -67,13 +67,15 @@ internal static class StateOptionsReader
             return StateOptions.Without(NeedDatabase);
         }
 
-        var isContainer = NodeEnvironment.IsContainer(environment) || !string.IsNullOrEmpty(environment("KUBERNETES_SERVICE_HOST"));
+        var directories = FindSharedDirectories(node, environment, machine);
+        var isContainer = NodeEnvironment.IsContainer(environment) || !string.IsNullOrEmpty(environment("KUBERNETES_SERVICE_HOST"))
+            || (environment(NodeEnvironment.ContainerVariable) is null && directories.Take(1).Any(machine.IsInContainerLayer));
         if (isContainer && !machine.IsDevelopment)
         {
             return StateOptions.Without("files in a container are lost when the container is removed");
         }
 
-        return FindSharedDirectories(node, environment, machine) is [var directory, .. var others]
+        return directories is [var directory, .. var others]
             ? StateOptions.ByDefault(directory, syncs: !machine.IsDevelopment, others.FirstOrDefault())
             : StateOptions.Without($"there is no default directory for the state file, because {NoHome}");
     }

@@ -10,6 +10,8 @@ namespace Mesh.Configuration;
 /// <param name="IsLocal">Whether an address is one of this machine's.</param>
 internal sealed record NodeEnvironment(string HostName, Func<IPAddress, bool> IsLocal)
 {
+    internal const string ContainerVariable = "DOTNET_RUNNING_IN_CONTAINER";
+
     private static readonly TimeSpan ResolveTimeout = TimeSpan.FromSeconds(2);
 
     /// <summary>Whether the machine has an IPv6 address other than a loopback or link-local address.</summary>
@@ -42,6 +44,9 @@ internal sealed record NodeEnvironment(string HostName, Func<IPAddress, bool> Is
     /// <summary>Whether a file or a folder exists.</summary>
     internal Func<string, bool> Exists { get; init; } = Path.Exists;
 
+    /// <summary>Whether a path is in the file system that a container gets from its image, and not in a volume.</summary>
+    internal Func<string, bool> IsInContainerLayer { get; init; } = static _ => false;
+
     /// <summary>This machine.</summary>
     internal static NodeEnvironment OfThisMachine => new(Environment.MachineName, IsOfThisMachine)
     {
@@ -50,6 +55,7 @@ internal sealed record NodeEnvironment(string HostName, Func<IPAddress, bool> Is
             && !Addresses().Any(own => own.AddressFamily == AddressFamily.InterNetwork && !IPAddress.IsLoopback(own)),
         HasRoutableIPv6 = Socket.OSSupportsIPv6 && Addresses().Any(IsRoutableIPv6),
         Resolve = ResolveWithDns,
+        IsInContainerLayer = static path => OperatingSystem.IsLinux() && IsInOverlay(path),
         GetInterfaceAddresses = ListInterfaceAddresses,
     };
 
@@ -63,7 +69,11 @@ internal sealed record NodeEnvironment(string HostName, Func<IPAddress, bool> Is
 
     /// <summary>Whether this is a container, whose files end with it. .NET's images set the variable.</summary>
     internal static bool IsContainer(Func<string, string?> environment) =>
-        environment("DOTNET_RUNNING_IN_CONTAINER") is { } value && (value == "1" || (bool.TryParse(value, out var isOne) && isOne));
+        environment(ContainerVariable) is { } value && (value == "1" || (bool.TryParse(value, out var isOne) && isOne));
+
+    private static bool IsInOverlay(string path) => Path.Exists(path)
+        ? new DriveInfo(path).DriveFormat.Contains("overlay", StringComparison.Ordinal)
+        : Path.GetDirectoryName(path) is { Length: > 0 } parent && IsInOverlay(parent);
 
     private static IPAddress[] ResolveWithDns(string hostname)
     {

@@ -89,6 +89,17 @@ public sealed class StateOptionsTests
     }
 
     [Theory]
+    [InlineData(true, false, false)]
+    [InlineData(true, true, true)]
+    [InlineData(false, false, true)]
+    public void Default_InAContainerWithoutTheVariable_NeedsAVolumeOrDevelopment(bool isInLayer, bool isDevelopment, bool hasStore)
+    {
+        var state = StateOf("", Machine with { IsDevelopment = isDevelopment, IsInContainerLayer = _ => isInLayer });
+
+        Assert.Equal((hasStore, hasStore), (state.Provider is not null, state.WhyMissing is null));
+    }
+
+    [Theory]
     [InlineData("10.96.0.1", false, false)]
     [InlineData("10.96.0.1", true, true)]
     [InlineData("", false, true)]

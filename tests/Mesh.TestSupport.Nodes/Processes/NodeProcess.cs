@@ -105,7 +105,7 @@ internal sealed partial class NodeProcess : IAsyncDisposable
         start.Environment["MESH_SEEDS"] = string.Join(',', seeds.Select(seed => $"127.0.0.1:{seed.Control}"));
         start.Environment["MESH_TLS_DIRECTORY"] = certificates ?? "";
         start.Environment["XDG_STATE_HOME"] = StateHome; // what one run of the tests stores is not for the next
-        start.Environment["DOTNET_RUNNING_IN_CONTAINER"] = ""; // or it would have no store, wherever the tests run in one
+        start.Environment["DOTNET_RUNNING_IN_CONTAINER"] = "false"; // or it would have no store, wherever the tests run in one
         start.Environment["KUBERNETES_SERVICE_HOST"] = "";
         start.Environment["DOTNET_TC_CallCountingDelayMs"] = "FFFFF"; // optimizing hot code would take a third of its short life
         foreach (var (variable, value) in variables)

@@ -63,6 +63,15 @@ public sealed class TopicStateTests
         Assert.Equal("""{"key":"ä\"","number":3,"value":{"key":[1, "}"]}}""", Encoding.UTF8.GetString(read.ToJson()));
     }
 
+    [Fact]
+    public void Message_OfARestrictedEvent_StoresTheMarkAsAMember()
+    {
+        var stored = new TopicMessage { Value = RestrictedEvent.Mark("{}"u8) }.ToJson();
+
+        Assert.Equal("""{"restricted":true,"value":{}}""", Encoding.UTF8.GetString(stored));
+        Assert.True(RestrictedEvent.IsMarked(TopicMessage.Read(stored)!.Value.Value.Span));
+    }
+
     [Theory]
     [InlineData("")]
     [InlineData("[]")]

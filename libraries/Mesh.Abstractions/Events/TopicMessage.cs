@@ -42,7 +42,7 @@ internal readonly record struct TopicMessage
     /// <summary>When the topic key was created, which tells its lifetimes apart; 0 if the sender does not know it.</summary>
     public long Since { get; init; }
 
-    /// <summary>An event as JSON.</summary>
+    /// <summary>An event as JSON. The member <c>restricted</c> stores the mark of a <see cref="RestrictedEvent"/>.</summary>
     public ReadOnlyMemory<byte> Value { get; init; }
 
     /// <summary>Reads a message, whose members may come in any order; null if it is none.</summary>
@@ -56,7 +56,7 @@ internal readonly record struct TopicMessage
                 return null;
             }
 
-            var message = default(TopicMessage);
+            var (message, isRestricted) = (default(TopicMessage), false);
             while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
             {
                 var name = reader;
@@ -67,11 +67,12 @@ internal readonly record struct TopicMessage
                     : name.ValueTextEquals("number"u8) ? message with { Number = reader.GetInt64() }
                     : name.ValueTextEquals("since"u8) ? message with { Since = reader.GetInt64() }
                     : message;
+                isRestricted |= name.ValueTextEquals("restricted"u8) && reader.GetBoolean();
                 reader.Skip();
                 message = name.ValueTextEquals("value"u8) ? message with { Value = json[start..(int)reader.BytesConsumed] } : message;
             }
 
-            return message;
+            return isRestricted && !message.Value.IsEmpty ? message with { Value = RestrictedEvent.Mark(message.Value.Span) } : message;
         }
         catch (Exception fault) when (fault is JsonException or InvalidOperationException or FormatException)
         {
@@ -105,10 +106,15 @@ internal readonly record struct TopicMessage
                 writer.WriteNumber("since"u8, Since);
             }
 
+            if (RestrictedEvent.IsMarked(Value.Span))
+            {
+                writer.WriteBoolean("restricted"u8, true);
+            }
+
             if (!Value.IsEmpty)
             {
                 writer.WritePropertyName("value"u8);
-                writer.WriteRawValue(Value.Span, skipInputValidation: true);
+                writer.WriteRawValue(RestrictedEvent.Unmark(Value.Span), skipInputValidation: true);
             }
 
             writer.WriteEndObject();

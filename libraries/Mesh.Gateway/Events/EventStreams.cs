@@ -1,4 +1,5 @@
 using Mesh.Gateway.Configuration;
+using Mesh.Telemetry;
 
 namespace Mesh.Gateway.Events;
 
@@ -7,12 +8,15 @@ internal sealed class EventStreams : IDisposable
 {
     private readonly CancellationTokenSource _end = new();
 
-    public EventStreams(GatewayOptions gateway, IHostApplicationLifetime lifetime)
+    public EventStreams(GatewayOptions gateway, IHostApplicationLifetime lifetime, ILoggerFactory logs, TimeProvider clock)
     {
+        Log = new(logs.CreateLogger("Mesh.Gateway"), clock);
         OfCluster = new(gateway.Limits.EventStreams, "event-streams", Ending);
         OfTopics = new(gateway.Limits.TopicStreams, "topic-streams", Ending);
         lifetime.ApplicationStopping.Register(End);
     }
+
+    internal ThrottledLog Log { get; }
 
     /// <summary>Cancelled when all streams must end.</summary>
     internal CancellationToken Ending => _end.Token;

@@ -30,7 +30,8 @@ internal static class TopicEndpoint
             return;
         }
 
-        if (!await IsAdmittedAsync(context, request.Key))
+        var attributes = GetAttributes(context, request.Key.Topic);
+        if (!await IsAdmittedAsync(context, request.Key, attributes))
         {
             return;
         }
@@ -44,7 +45,7 @@ internal static class TopicEndpoint
 
         try
         {
-            await ListenAsync(context, request, streams.Ending);
+            await ListenAsync(context, request, AttributePolicy.IsRequired(attributes), streams.Ending);
         }
         catch (Exception end) when (end is OperationCanceledException or MeshException)
         {
@@ -62,18 +63,23 @@ internal static class TopicEndpoint
         }
     }
 
+    /// <summary>Returns the attributes of the topic's event types that this node has.</summary>
+    private static ImmutableArray<object> GetAttributes(HttpContext context, string topic) =>
+    [
+        .. EventTypeCatalog.Attributes.GetValueOrDefault(topic, [])
+            .Union(context.Features.Get<ExposedTopics>()?.Attributes.GetValueOrDefault(topic, []) ?? []),
+    ];
+
     /// <summary>Checks that the topic is exposed, and runs the node's filters. If the listener is refused, writes the response.</summary>
-    private static async Task<bool> IsAdmittedAsync(HttpContext context, TopicKey key)
+    private static async Task<bool> IsAdmittedAsync(HttpContext context, TopicKey key, ImmutableArray<object> attributes)
     {
-        var exposed = context.Features.Get<ExposedTopics>()?.Attributes;
-        if (exposed?.ContainsKey(key.Topic) == false)
+        if (context.Features.Get<ExposedTopics>()?.Attributes.ContainsKey(key.Topic) == false)
         {
             await ProblemResponse.WriteAsync(context, MeshException.Forbidden(
                 $"This endpoint does not expose the topic '{key.Topic}'. To expose the topic, pass its event type to WithTopics."));
             return false;
         }
 
-        ImmutableArray<object> attributes = [.. EventTypeCatalog.Attributes.GetValueOrDefault(key.Topic, []).Union(exposed?[key.Topic] ?? [])];
         if (context.RequestServices.GetService<CallPipeline>()?.GetIncoming(AttributePolicy.IsRequired(attributes)) is not { } filters)
         {
             return true;
@@ -91,7 +97,7 @@ internal static class TopicEndpoint
         }
     }
 
-    private static async Task ListenAsync(HttpContext context, TopicRequest request, CancellationToken stopping)
+    private static async Task ListenAsync(HttpContext context, TopicRequest request, bool passedPolicy, CancellationToken stopping)
     {
         var clock = context.RequestServices.GetRequiredService<TimeProvider>();
         using var listener = context.RequestServices.GetRequiredService<Listeners>().Add(request.Key, request.After);
@@ -112,7 +118,7 @@ internal static class TopicEndpoint
             return;
         }
 
-        await new TopicStream(context, listener, clock).RunAsync(request.After ?? position, end.Token);
+        await new TopicStream(context, listener, passedPolicy, clock).RunAsync(request.After ?? position, end.Token);
     }
 
     private static Task RefuseAsync(HttpContext context, string reason, string detail)

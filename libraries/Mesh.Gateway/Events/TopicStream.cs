@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Globalization;
 using System.IO.Pipelines;
 using Mesh.Background;
+using Mesh.Gateway.Http;
 using Mesh.Identity;
 using Mesh.TypedServices;
 
@@ -10,8 +11,9 @@ namespace Mesh.Gateway.Events;
 /// <summary>Writes what a listener gets as server-sent events.</summary>
 /// <param name="context">The request.</param>
 /// <param name="listener">A listener that has begun.</param>
+/// <param name="passedPolicy">Whether the listener has passed the event type's <c>[Authorize]</c>. If not, it misses restricted events.</param>
 /// <param name="clock">Measures the time without events.</param>
-internal sealed class TopicStream(HttpContext context, TopicListener listener, TimeProvider clock)
+internal sealed class TopicStream(HttpContext context, TopicListener listener, bool passedPolicy, TimeProvider clock)
 {
     /// <summary>The server copies what it is given, however slowly the client reads: so at most this and one event wait there.</summary>
     private const int PieceBytes = 32 * 1_024;
@@ -66,7 +68,16 @@ internal sealed class TopicStream(HttpContext context, TopicListener listener, T
                     }
                 }
 
-                Write(live);
+                if (passedPolicy || !RestrictedEvent.IsMarked(live.Value.Span))
+                {
+                    Write(live);
+                }
+                else
+                {
+                    context.RequestServices.GetRequiredService<EventStreams>().Log.Of(listener.Key.Topic).EventWithheld(listener.Key.Topic);
+                    Write(new MissedEvents { Last = live.Number - 1, After = live.Number });
+                }
+
                 unflushed += live.Bytes;
             }
         }

@@ -72,4 +72,11 @@ internal static partial class GatewayLog
         "Authentication failed with an exception in the scheme {Scheme}, so the request has no user of that scheme. Check the scheme's "
         + "settings and its identity provider.")]
     public static partial void SchemeFailed(this ILogger log, Exception exception, string scheme);
+
+    [LoggerMessage(
+        3013,
+        LogLevel.Warning,
+        "Event withheld from an HTTP listener: an event type of '{Topic}' has [Authorize], and this node lacks that type, so it cannot "
+        + "check the listener. Listen through a node that has the type.")]
+    public static partial void EventWithheld(this ILogger log, string topic);
 }

@@ -81,7 +81,8 @@ public sealed class PostgresJobTests(PostgresServer server) : JobContract(new Po
             $"update mesh_message set state = 'scheduled', due = now(), lease_until = null where seq = {jobs[0].Message.Seq}");
         var isWaiting = $"select exists (select from pg_stat_activity where {other.ProcessID} = any (pg_blocking_pids(pid)))";
 
-        var yields = Jobs.YieldAsync(jobs[1].Key, jobs[1].Message.Name, "nightly", Now);
+        var yields = Store.BackgroundJobs.RunAsync( // repeats the statement after a lock timeout
+            tables => tables.YieldAsync(jobs[1].Key, jobs[1].Message.Name, "nightly", Now), default);
         await Eventually.Async(async () => await Beside.QueryAsync(isWaiting) is true, () => "the job does not wait", TimeSpan.FromMinutes(1));
         await PostgresMigration.ExecuteAsync(other, "commit");
 

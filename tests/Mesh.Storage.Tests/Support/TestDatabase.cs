@@ -113,6 +113,7 @@ internal sealed class PostgresTestDatabase(PostgresServer server) : TestDatabase
     public override async Task<object?> QueryAsync(string sql)
     {
         await using var command = Source.CreateCommand(sql);
+        command.CommandTimeout = 600; // some tests insert large backlogs on a busy machine
         return await command.ExecuteScalarAsync();
     }
 

@@ -13,7 +13,7 @@ public sealed class OperatorWarningTests(ITestOutputHelper output)
     [Fact]
     public async Task Explain_OwnerWasRemovedBeforeItsLeaseHasEnded_SaysThatItsKeysWait()
     {
-        await using var cluster = await _test.StartAsync(3);
+        await using var cluster = await _test.StartAsync(3, "mesh.requests.max-deadline = 5m");
         var (first, last) = (cluster.Nodes[0], cluster.Nodes[2]);
         var (lost, kept, state) = (FindKey(last), FindKey(first), (MeshState)first.State);
         var address = last.State.View.Self!.Address;
@@ -21,7 +21,8 @@ public sealed class OperatorWarningTests(ITestOutputHelper output)
         last.Kill();
         Akka.Cluster.Cluster.Get(first.Services.GetRequiredService<ActorSystem>()).Down(address);
         await PassUntilAsync(cluster, () => !state.View.Members.Any(member => member.Name == last.Name));
-        var request = first.Client.SendAsync("counter", lost, default, default, CancellationToken.None).AsTask();
+        var options = new RequestOptions { Deadline = TimeSpan.FromMinutes(5) }; // real time counts toward the deadline
+        var request = first.Client.SendAsync("counter", lost, default, options, CancellationToken.None).AsTask();
         await cluster.Settle();
 
         Assert.Contains("former keys of node3 wait", state.Explain("counter", lost)!.Obstacle, StringComparison.Ordinal);

@@ -29,8 +29,7 @@ public sealed class SettleTests
 
         clock.Advance(TimeSpan.FromMilliseconds(1));
         var settled = cluster.Settle();
-        await settled.WaitAsync(TimeSpan.FromMilliseconds(300)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
-        var hasSettledEarly = settled.IsCompleted;
+        var hasSettledEarly = SpinWait.SpinUntil(() => settled.IsCompleted, TimeSpan.FromMilliseconds(300)); // a continuation could be late
         leave.Set();
         await settled;
 

@@ -56,8 +56,8 @@ internal static class ListenCommand
             foreach (var live in run.Events)
             {
                 yield return new(
-                    new JsonObject { ["number"] = live.Number, ["value"] = JsonNode.Parse(live.Value.Span, null, StoredJson.Deep) },
-                    [Output.LineOf(new($"{live.Number} ", Tone.Strong), StoredJson.OneLine(live.Value.Span))]);
+                    new JsonObject { ["number"] = live.Number, ["value"] = JsonNode.Parse(live.Json.Span, null, StoredJson.Deep) },
+                    [Output.LineOf(new($"{live.Number} ", Tone.Strong), StoredJson.OneLine(live.Json.Span))]);
             }
         }
     }

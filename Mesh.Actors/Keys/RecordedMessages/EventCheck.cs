@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Text.Json;
 using Mesh.TypedServices;
 
@@ -9,8 +8,6 @@ internal static class EventCheck
 {
     /// <summary>The maximum size of an event. A topic key copies an event for each subscriber of a page, in one commit.</summary>
     public const int MaxEventBytes = 64 * 1024;
-
-    private static readonly ConcurrentDictionary<(Type Topic, Type Event), bool> Restricted = new();
 
     /// <summary>Returns where an event goes, and its JSON, which may have the mark of a <see cref="RestrictedEvent"/>.</summary>
     /// <exception cref="ArgumentException">The event cannot be published.</exception>
@@ -23,7 +20,7 @@ internal static class EventCheck
         var (to, limit) = (TopicKey.Checked(topic.Name, key), Math.Min(MaxEventBytes, maxPayloadBytes / 2));
         subscribers?.Validate(topic);
         return written.Length <= limit
-            ? (to, IsRestricted(topic.Type, value.GetType()) ? RestrictedEvent.Mark(written) : written)
+            ? (to, EventPolicies.Of(topic.Type, value.GetType()) is [_, ..] policies ? RestrictedEvent.Mark(policies, written) : written)
             : throw new ArgumentException(
                 $"Cannot publish an event to '{topic.Name}': the event has {written.Length} bytes as JSON; the maximum is {limit} (half of "
                 + $"mesh.requests.max-payload, and never more than {MaxEventBytes}). Store the data elsewhere, and publish its id.",
@@ -36,11 +33,6 @@ internal static class EventCheck
         var derived = Topic.Read(type, json).Topic is { } topic ? json.GetTypeInfo(topic.Type).PolymorphismOptions?.DerivedTypes : null;
         return derived?.FirstOrDefault(candidate => candidate.DerivedType == type).TypeDiscriminator?.ToString();
     }
-
-    private static bool IsRestricted(Type topicType, Type eventType) => Restricted.GetOrAdd(
-        (topicType, eventType),
-        static types => AttributePolicy.IsRequired(
-            [.. types.Topic.GetCustomAttributes(inherit: true), .. types.Event.GetCustomAttributes(inherit: true).Where(AttributePolicy.Restricts)]));
 
     /// <summary>
     /// Serializes an event. The static type determines the topic. The runtime type is used only if the static type cannot hold the value.

@@ -66,10 +66,10 @@ public sealed class TopicStateTests
     [Fact]
     public void Message_OfARestrictedEvent_StoresTheMarkAsAMember()
     {
-        var stored = new TopicMessage { Value = RestrictedEvent.Mark("{}"u8) }.ToJson();
+        var stored = new TopicMessage { Value = RestrictedEvent.Mark("0123abcd"u8, "{}"u8) }.ToJson();
 
-        Assert.Equal("""{"restricted":true,"value":{}}""", Encoding.UTF8.GetString(stored));
-        Assert.True(RestrictedEvent.IsMarked(TopicMessage.Read(stored)!.Value.Value.Span));
+        Assert.Equal("""{"restricted":"0123abcd","value":{}}""", Encoding.UTF8.GetString(stored));
+        Assert.Equal("#0123abcd\n{}", Encoding.UTF8.GetString(TopicMessage.Read(stored)!.Value.Value.Span));
     }
 
     [Theory]

@@ -70,11 +70,11 @@ internal sealed record EventMethod(Topic Topic, bool ByRequest, bool TakesEnvelo
     /// <param name="parameter">The method's parameter.</param>
     /// <param name="delivery">A <see cref="TopicMessage"/>.</param>
     public byte[]? ArgumentsOf(ContractParameter parameter, ReadOnlyMemory<byte> delivery) =>
-        TopicMessage.Read(delivery) is { Key: not null, Value.IsEmpty: false } message
+        TopicMessage.Read(delivery) is { Key: not null, Value.IsEmpty: false } message && RestrictedEvent.Split(message.Value).Json is var json
             ?
             [
                 .. "{\""u8, .. parameter.EncodedName.EncodedUtf8Bytes, .. "\":"u8,
-                .. TakesEnvelope ? (message with { Since = 0 }).ToJson() : message.Value.Span,
+                .. TakesEnvelope ? (message with { Since = 0, Value = json }).ToJson() : json.Span,
                 .. "}"u8,
             ]
             : null;

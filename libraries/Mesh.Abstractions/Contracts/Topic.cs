@@ -110,7 +110,7 @@ internal sealed class Topic<T>(string name, JsonSerializerOptions json) : Topic(
 
         try
         {
-            var read = new MeshEvent<T>(key, live.Number, _json.ReadChecked(live.Value) ?? throw new JsonException("The event is null."));
+            var read = new MeshEvent<T>(key, live.Number, _json.ReadChecked(live.Json) ?? throw new JsonException("The event is null."));
             live.Shared = IsImmutable ? read : null;
             return read;
         }

@@ -2,7 +2,7 @@ namespace Mesh.TypedServices;
 
 /// <summary>An event on its way to listeners.</summary>
 /// <param name="number">See <see cref="MeshEvent{T}.Number"/>.</param>
-/// <param name="value">The event as JSON, maybe on several lines.</param>
+/// <param name="value">The event as JSON, maybe on several lines, and maybe with the mark of a <see cref="RestrictedEvent"/>.</param>
 internal sealed class LiveEvent(long number, ReadOnlyMemory<byte> value)
 {
     private const int Overhead = 160; // this object, its place in lists, and the rest of the message that it came in
@@ -10,6 +10,8 @@ internal sealed class LiveEvent(long number, ReadOnlyMemory<byte> value)
     public long Number => number;
 
     public ReadOnlyMemory<byte> Value => value;
+
+    public ReadOnlyMemory<byte> Json => RestrictedEvent.Split(value).Json;
 
     /// <summary>About how much memory it takes.</summary>
     public int Bytes => value.Length + Overhead;

@@ -56,7 +56,8 @@ internal readonly record struct TopicMessage
                 return null;
             }
 
-            var (message, isRestricted) = (default(TopicMessage), false);
+            var message = default(TopicMessage);
+            var policies = ReadOnlySpan<byte>.Empty;
             while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
             {
                 var name = reader;
@@ -67,12 +68,12 @@ internal readonly record struct TopicMessage
                     : name.ValueTextEquals("number"u8) ? message with { Number = reader.GetInt64() }
                     : name.ValueTextEquals("since"u8) ? message with { Since = reader.GetInt64() }
                     : message;
-                isRestricted |= name.ValueTextEquals("restricted"u8) && reader.GetBoolean();
+                policies = name.ValueTextEquals("restricted"u8) ? reader.ValueSpan : policies;
                 reader.Skip();
                 message = name.ValueTextEquals("value"u8) ? message with { Value = json[start..(int)reader.BytesConsumed] } : message;
             }
 
-            return isRestricted && !message.Value.IsEmpty ? message with { Value = RestrictedEvent.Mark(message.Value.Span) } : message;
+            return policies.IsEmpty || message.Value.IsEmpty ? message : message with { Value = RestrictedEvent.Mark(policies, message.Value.Span) };
         }
         catch (Exception fault) when (fault is JsonException or InvalidOperationException or FormatException)
         {
@@ -106,15 +107,16 @@ internal readonly record struct TopicMessage
                 writer.WriteNumber("since"u8, Since);
             }
 
-            if (RestrictedEvent.IsMarked(Value.Span))
+            var (policies, value) = RestrictedEvent.Split(Value);
+            if (!policies.IsEmpty)
             {
-                writer.WriteBoolean("restricted"u8, true);
+                writer.WriteString("restricted"u8, policies.Span);
             }
 
             if (!Value.IsEmpty)
             {
                 writer.WritePropertyName("value"u8);
-                writer.WriteRawValue(RestrictedEvent.Unmark(Value.Span), skipInputValidation: true);
+                writer.WriteRawValue(value.Span, skipInputValidation: true);
             }
 
             writer.WriteEndObject();

@@ -45,7 +45,7 @@ internal static class TopicEndpoint
 
         try
         {
-            await ListenAsync(context, request, AttributePolicy.IsRequired(attributes), streams.Ending);
+            await ListenAsync(context, request, AttributePolicy.IsRequired(attributes) ? EventPolicies.Identify(attributes) : [], streams.Ending);
         }
         catch (Exception end) when (end is OperationCanceledException or MeshException)
         {
@@ -97,7 +97,7 @@ internal static class TopicEndpoint
         }
     }
 
-    private static async Task ListenAsync(HttpContext context, TopicRequest request, bool passedPolicy, CancellationToken stopping)
+    private static async Task ListenAsync(HttpContext context, TopicRequest request, byte[] passedPolicies, CancellationToken stopping)
     {
         var clock = context.RequestServices.GetRequiredService<TimeProvider>();
         using var listener = context.RequestServices.GetRequiredService<Listeners>().Add(request.Key, request.After);
@@ -118,7 +118,7 @@ internal static class TopicEndpoint
             return;
         }
 
-        await new TopicStream(context, listener, passedPolicy, clock).RunAsync(request.After ?? position, end.Token);
+        await new TopicStream(context, listener, passedPolicies, clock).RunAsync(request.After ?? position, end.Token);
     }
 
     private static Task RefuseAsync(HttpContext context, string reason, string detail)

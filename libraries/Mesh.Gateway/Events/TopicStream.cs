@@ -4,6 +4,7 @@ using System.IO.Pipelines;
 using Mesh.Background;
 using Mesh.Gateway.Http;
 using Mesh.Identity;
+using Mesh.Keys;
 using Mesh.TypedServices;
 
 namespace Mesh.Gateway.Events;
@@ -11,9 +12,9 @@ namespace Mesh.Gateway.Events;
 /// <summary>Writes what a listener gets as server-sent events.</summary>
 /// <param name="context">The request.</param>
 /// <param name="listener">A listener that has begun.</param>
-/// <param name="passedPolicy">Whether the listener has passed the event type's <c>[Authorize]</c>. If not, it misses restricted events.</param>
+/// <param name="passedPolicies">The IDs of the policies that the listener has passed. It misses the events that need another policy.</param>
 /// <param name="clock">Measures the time without events.</param>
-internal sealed class TopicStream(HttpContext context, TopicListener listener, bool passedPolicy, TimeProvider clock)
+internal sealed class TopicStream(HttpContext context, TopicListener listener, byte[] passedPolicies, TimeProvider clock)
 {
     /// <summary>The server copies what it is given, however slowly the client reads: so at most this and one event wait there.</summary>
     private const int PieceBytes = 32 * 1_024;
@@ -68,7 +69,7 @@ internal sealed class TopicStream(HttpContext context, TopicListener listener, b
                     }
                 }
 
-                if (passedPolicy || !RestrictedEvent.IsMarked(live.Value.Span))
+                if (EventPolicies.AreAmong(RestrictedEvent.Split(live.Value).Policies.Span, passedPolicies))
                 {
                     Write(live);
                 }
@@ -118,7 +119,7 @@ internal sealed class TopicStream(HttpContext context, TopicListener listener, b
         Write(live.Number);
 
         // A line break would end the field. In JSON it is only white space, and clients join the lines by one.
-        var json = live.Value.Span;
+        var json = live.Json.Span;
         foreach (var range in json.SplitAny("\r\n"u8))
         {
             if (json[range] is { IsEmpty: false } line)

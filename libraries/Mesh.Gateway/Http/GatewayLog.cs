@@ -76,7 +76,7 @@ internal static partial class GatewayLog
     [LoggerMessage(
         3013,
         LogLevel.Warning,
-        "Event withheld from an HTTP listener: an event type of '{Topic}' has [Authorize], and this node lacks that type, so it cannot "
-        + "check the listener. Listen through a node that has the type.")]
+        "Event withheld from an HTTP listener: an event type of '{Topic}' has an [Authorize] that this node did not check. Listen "
+        + "through a node that has the publisher's version of the type. If the topic's base type has [AllowAnonymous], remove that attribute.")]
     public static partial void EventWithheld(this ILogger log, string topic);
 }

@@ -59,7 +59,7 @@ public sealed class FakeEvents : IEvents
         where T : notnull
     {
         var (to, json) = EventCheck.Serialize(key, value, _json, FakeMessages.MaxBytes);
-        _published.Enqueue(new(to.Topic, to.Key, value, Encoding.UTF8.GetString(RestrictedEvent.Unmark(json))));
+        _published.Enqueue(new(to.Topic, to.Key, value, Encoding.UTF8.GetString(RestrictedEvent.Split(json).Json.Span)));
     }
 
     /// <inheritdoc/>

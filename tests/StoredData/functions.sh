@@ -118,8 +118,8 @@ connection() { echo "Host=$pg;Database=$application;Username=bank"; }
 
 # sql QUERY: prints the rows as an array of strings.
 sql() {
-  if [ "$store" = SQLite ]; then
-    sqlite3 -cmd '.timeout 30000' "$data/SQLite/state.db" "$1"
+  if [ "$store" != PostgreSQL ]; then
+    sqlite3 -cmd '.timeout 30000' "$data/$store/state.db" "$1"
   else
     psql -h "$pg" -U bank -At -c "$1" "$application"
   fi | jq -Rn '[inputs]'
@@ -142,10 +142,10 @@ start() {
   nodes[$number]=$!
 }
 
-# start_node [VARIABLE=VALUE...]: starts the node on its store. On PostgreSQL, the node is a replica.
+# start_node [VARIABLE=VALUE...]: starts the node on its store. On PostgreSQL, the node is a replica. Any other store is an SQLite file.
 start_node() {
-  local setting=MESH_STATE_DIRECTORY=$data/SQLite
-  [ "$store" = SQLite ] || setting=ConnectionStrings__$application=$(connection)
+  local setting=MESH_STATE_DIRECTORY=$data/$store
+  [ "$store" != PostgreSQL ] || setting=ConnectionStrings__$application=$(connection)
   start "$node" "$application" "$setting" MESH_NODE_NAME=new MESH_CLUSTER_NAME="$application" Journal="$data/$store/journal" "$@"
 }
 

@@ -6,6 +6,7 @@ using StoredData.Bakery;
 using StoredData.Bank;
 using StoredData.Clinic;
 using StoredData.Depot;
+using StoredData.Harbor;
 using StoredData.Hotel;
 using StoredData.News;
 using StoredData.School;
@@ -34,6 +35,7 @@ var app = args[0] switch
     "hotel" => HotelApplication.Build(builder),
     "school" => SchoolApplication.Build(builder),
     "bakery" => BakeryApplication.Build(builder),
+    "harbor" => HarborApplication.Build(builder),
     _ => throw new ArgumentException($"The application '{args[0]}' is unknown."),
 };
 await app.RunAsync();

@@ -4,7 +4,7 @@
 
 # The store `Export` is a new SQLite file, into which Mesh.Node imports the export.
 check_export() {
-  trap 'kill -9 "${nodes[$node]}" 2> /dev/null' EXIT
+  trap 'kill -9 "${nodes[@]}" 2> /dev/null' EXIT
   mkdir "$data/Export" && touch "$data/Export/journal"
   feature 'Export: Mesh.Node imports the export' '^0 $' echo "$(transfer --state-import "$here/fixtures/export.jsonl"; echo $?)"
   start_node && wait_for_node && run_checks 'stored operator'

@@ -70,7 +70,7 @@ internal sealed class StateTransfer(StateOptions store, CommandEnvironment aroun
             {
                 await using (output.ConfigureAwait(false))
                 {
-                    await foreach (var item in archive.ExportAsync(null, null, long.MaxValue, default).ConfigureAwait(false))
+                    await foreach (var item in PortableLinks.ExportAsync(archive, null, null, long.MaxValue, includesEntries: true, default).ConfigureAwait(false))
                     {
                         counts = counts.Add(item);
                         await output.WriteLineAsync(StateLine.Of(item)).ConfigureAwait(false);

@@ -26,13 +26,13 @@ internal sealed class StateReader(TextReader lines)
         {
             if (!string.IsNullOrWhiteSpace(line) && conversion.Convert(ItemOf(line, number)) is { } item)
             {
-                yield return item;
+                yield return PortableLinks.PrepareImport(item);
             }
         }
 
         foreach (var item in conversion.Finish())
         {
-            yield return item;
+            yield return PortableLinks.PrepareImport(item);
         }
     }
 

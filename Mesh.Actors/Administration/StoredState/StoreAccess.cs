@@ -41,7 +41,7 @@ internal static class StoreAccess
     public static IAsyncEnumerable<StoredItem> ReadStoreAsync(
         this CommandContext context, string? service, string? key, long maxMessages, bool includesEntries,
         CancellationToken cancellation) =>
-        GetStore(context).Archive.ExportAsync(service, key, maxMessages, includesEntries, cancellation).ExplainFailuresAsync();
+        PortableLinks.ExportAsync(GetStore(context).Archive, service, key, maxMessages, includesEntries, cancellation).ExplainFailuresAsync();
 
     /// <summary>Converts the store's failures during an enumeration into errors of the command.</summary>
     public static async IAsyncEnumerable<T> ExplainFailuresAsync<T>(this IAsyncEnumerable<T> source)

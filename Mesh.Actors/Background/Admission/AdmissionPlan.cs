@@ -1,4 +1,3 @@
-using Mesh.Keys;
 using Mesh.Storage;
 
 namespace Mesh.Background;
@@ -58,7 +57,7 @@ internal sealed class AdmissionPlan(IReadOnlyList<WorkRow> rows, DateTimeOffset 
 
     /// <summary>Returns whether a row comes from an attempt whose job has ended. A call can outlive the attempt that has made it.</summary>
     public bool IsOrphan(WorkRow row) =>
-        AdmissionRules.IsForJob(row) && row.Links?.Parent is { } parent && !rows.Any(other => other.Seq == parent.Number);
+        AdmissionRules.IsForJob(row) && row.Links?.Parent is not null && !rows.Any(other => AdmissionRules.HasSent(other, row));
 
     /// <summary>Returns the rows that a new row would remove. Its sender must be allowed to send each of them.</summary>
     public IReadOnlyList<WorkRow> FindCovered(WorkRow change) => _remaining.FindAll(row => AdmissionRules.Covers(change, row));
@@ -190,7 +189,7 @@ internal sealed class AdmissionPlan(IReadOnlyList<WorkRow> rows, DateTimeOffset 
                 continue;
             }
 
-            var envelope = WriteLinks(row, links => links with { SentAs = row.SentAs });
+            var envelope = row.WriteLinks(links => links with { SentAs = row.SentAs });
             _changes[row] = row.Tries.ToUpdate(WorkState.Queued, row.Due) with { Envelope = envelope };
             _released.Add(row);
         }
@@ -226,15 +225,12 @@ internal sealed class AdmissionPlan(IReadOnlyList<WorkRow> rows, DateTimeOffset 
         ];
     }
 
-    private static byte[]? WriteLinks(WorkRow row, Func<RowLinks, RowLinks> change) => MessageTrace.Copy(
-        row.Columns.Envelope, row.Call is { } call ? EnvelopeCodec.Write(call with { Links = change(call.Links ?? new()) }) : null);
-
     /// <summary>Returns what a row that stays new must store; null if nothing has changed.</summary>
     private RowUpdate? FindWaitingUpdate(WorkRow row, DateTimeOffset? due)
     {
         var lease = row.LeaseUntil ?? (_behindRetry.Contains(row) ? RowUpdate.ToMilliseconds(now + SuccessorLease) : null);
         var envelope = _replacements.Contains(row) && row.Links is not { HasReplaced: true }
-            ? WriteLinks(row, static links => links with { HasReplaced = true })
+            ? row.WriteLinks(static links => links with { HasReplaced = true })
             : null;
         return due == row.Due && lease == row.LeaseUntil && envelope is null
             ? null

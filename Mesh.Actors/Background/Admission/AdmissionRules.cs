@@ -1,3 +1,4 @@
+using Mesh.Contracts;
 using Mesh.Storage;
 using Mesh.TypedServices;
 
@@ -28,7 +29,11 @@ internal static class AdmissionRules
     };
 
     /// <summary>Returns whether an attempt of a job has enqueued another job. That successor waits until the job has ended.</summary>
-    public static bool IsParent(WorkRow job, WorkRow successor) => successor.Kind == WorkKind.Job && successor.Links?.Parent?.Number == job.Seq;
+    public static bool IsParent(WorkRow job, WorkRow successor) => successor.Kind == WorkKind.Job && HasSent(job, successor);
+
+    /// <summary>Returns whether a row comes from an attempt of a job.</summary>
+    public static bool HasSent(WorkRow job, WorkRow row) => row.Links?.Parent?.Number is { } number
+        && (number == ParentRow.Imported ? job is { Kind: WorkKind.Job, State: not WorkState.New, IsForbidden: false } && job.Seq < row.Seq : number == job.Seq);
 
     /// <summary>Returns whether a new row has no effect, because of a row that it would cover.</summary>
     /// <remarks>

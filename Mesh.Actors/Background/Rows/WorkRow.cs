@@ -73,7 +73,7 @@ internal sealed class WorkRow(DurableKey key, StoredMessage columns)
     public RowLinks? Links => Call?.Links;
 
     /// <summary>The number with which the row was sent.</summary>
-    /// <remarks>An import gives the row a new number, which can be lower than the number in its envelope.</remarks>
+    /// <remarks>An import by Mesh 1.x may have left a higher number in the envelope.</remarks>
     public long SentAs => Math.Min(Links?.SentAs ?? Seq, Seq);
 
     /// <summary>Whether Mesh has sent the row for its own purposes.</summary>
@@ -111,6 +111,10 @@ internal sealed class WorkRow(DurableKey key, StoredMessage columns)
 
     /// <summary>Returns the value of the column <c>error</c>.</summary>
     public static byte[] WriteError(StoredFailure failure) => JsonSerializer.SerializeToUtf8Bytes(failure, ContractJson.Options);
+
+    /// <summary>Returns the row's envelope with changed links.</summary>
+    public byte[]? WriteLinks(Func<RowLinks, RowLinks> change) =>
+        MessageTrace.Copy(columns.Envelope, Call is { } call ? EnvelopeCodec.Write(call with { Links = change(call.Links ?? new()) }) : null);
 
     /// <summary>Returns the state that applications and operators see. A row is queued when its due time has come.</summary>
     public WorkState GetState(DateTimeOffset now) => State switch

@@ -6,6 +6,9 @@ namespace Mesh.Contracts;
 /// <param name="Number">The number of that row.</param>
 internal sealed record ParentRow([property: JsonPropertyName("job")] long Number)
 {
+    /// <summary>The number after an import. It stands for the key's admitted job, if that job precedes the row.</summary>
+    public const long Imported = 0;
+
     /// <summary>Whether the sender is a service that the attempt has called, and not the attempt's own method.</summary>
     [JsonPropertyName("callee")]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]

@@ -9,6 +9,7 @@ using Mesh.Services;
 using Mesh.Storage;
 using Mesh.Storage.Sqlite;
 using Mesh.Telemetry;
+using Mesh.Tests.Background;
 using Mesh.Tests.Routing;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
@@ -71,6 +72,20 @@ public sealed class StateCommandTests : IAsyncLifetime
 
         Assert.Equal("No message to cart is parked.\n", await OutputAsync("parked cart"));
         Assert.Equal(new(1, "", "pbm: Nothing is stored for account/nobody.\n"), await RunAsync("show account nobody"));
+    }
+
+    [Fact]
+    public async Task Export_DeletionOfAKeyWaits_NamesTheJobsThatFollowTheDeletingMessage()
+    {
+        var key = new DurableKey("account", "ben");
+        var (before, after) = (KeyRows.Job() with { Id = Guid.NewGuid() }, KeyRows.Job() with { Id = Guid.NewGuid() });
+        StoredMessage[] rows = [before, after, KeyRows.Cancel(CancellationMethods.Key, new() { DeletedIn = 1 })];
+        await _store.Archive.ImportAsync([.. rows.Select(row => new MessageItem(key, row))], ImportMode.Add);
+
+        var read = new StateReader(new StringReader(await OutputAsync("export account ben"))).Read().OfType<MessageItem>();
+
+        var imported = read.Select((item, index) => new WorkRow(key, item.Message with { Seq = 100 + index })).ToArray();
+        Assert.Equal([before.Id], imported.Where(row => AdmissionRules.Covers(imported[2], row)).Select(row => row.Id));
     }
 
     [Fact]

@@ -33,6 +33,15 @@ public sealed class AdmissionPlanTests
     }
 
     [Fact]
+    public void Accept_SuccessorWasImportedWithItsJob_KeepsItBehindTheJob()
+    {
+        var exported = new MessageItem(new("mail", "welcome/17"), Job(9, links: new() { Parent = new(47) }));
+        var rows = new KeyRows(Job(1, WorkState.Queued), ((MessageItem)Mesh.Administration.PortableLinks.PrepareImport(exported)).Message);
+
+        Assert.Equal("1 Queued 1, 2 New 9", rows.Admit());
+    }
+
+    [Fact]
     public void CreateRecord_WaitingJobIsCanceledDuringAnAttempt_LeavesTheRecordToThatAttempt()
     {
         var plan = new KeyRows(Job(state: WorkState.Running), Job(), Cancel(links: FromJob), Job(9, links: FromJob)).Plan();

@@ -21,4 +21,4 @@ becomes 'the remaining instances end' '["Completed"]' unique \
 becomes 'a stored cancellation ends its instance' '["Cancelled"]' . phases canceling
 becomes 'no row remains' '[]' . rows
 becomes 'all work has run once, and the inbox has dropped two repeated sends' \
-  "$(jq -n "$continued + $released - $ignored | sort")" ". - $ignored" journal
+  "$(jq -n "$continued + $released | sort")" . journal

@@ -4,10 +4,6 @@ continued='["caller-running", "caller-successor", "event-queued SealedArrival", 
   "reminder-overdue", "run-running", "voyage-blocked", "voyage-overslept", "voyage-slot-queued", "voyage-slot-running", "voyage-step-queued",
   "voyage-step-running"]'
 
-# An import gives the rows new numbers, after which a successor no longer finds its job. These checks accept the loss of such a successor.
-ignored='[]'
-[ "$store" != Export ] || ignored='["caller-successor", "parent-successor"]'
-
 becomes 'interrupted, queued, overdue and blocked instances end' '["Completed"]' unique \
   phases step-running step-queued slot-running slot-queued overslept blocked
 becomes 'only paused, scheduled, retrying and failed rows remain' '[
@@ -20,7 +16,7 @@ becomes 'only paused, scheduled, retrying and failed rows remain' '[
   "tug calling message queued", "tug job-paused job queued", "tug message-paused message queued", "tug message-suspect message queued",
   "tug run-paused job queued", "voyage scheduled message scheduled"]' . rows
 becomes 'new, queued, overdue and interrupted work has run once, and no other work has run' \
-  "$(jq -n "$continued - $ignored")" ". - $ignored" journal
+  "$continued" . journal
 is 'waiting instances still wait' '["Running"]' unique phases waiting sleeping parent child calling canceling step-retrying
 is 'ended instances keep their phases' '["Completed", "Failed", "Cancelled", "Terminated"]' . phases completed refused canceled terminated
 becomes 'after keep-for, only the instances that a retry can continue remain' '["NotStarted", "Failed", "Terminated"]' . \

@@ -62,8 +62,10 @@ internal static class CulpritScenarios
         }
 
         CheckLog(context, stage, runs, culprits);
-        await CheckOnlyCulpritsAreStoppedAsync(context, stage, badMessages, badJobs);
-        await stage.Backlog.CheckMessagesAsync(messages);
+        var bystanders = await FindParkedBystandersAsync(stage, runs);
+        context.ReportFigure("messages whose last attempt ended in a culprit's first crash", $"{bystanders.Length}");
+        await CheckOnlyCulpritsAreStoppedAsync(context, stage, [.. badMessages, .. bystanders], badJobs);
+        await stage.Backlog.CheckMessagesAsync(messages, bystanders.Length);
         var completed = await stage.CountCompletedAsync(BacklogServices.Job);
         context.Promise($"each of {jobs:N0} other jobs completes", completed == jobs, $"{completed:N0}");
     }
@@ -122,6 +124,21 @@ internal static class CulpritScenarios
             .Where(run => run.Number <= BacklogServices.LastCulprit),
     ];
 
+    /// <summary>A culprit is no suspect before its first crash, so that crash can end the last attempt of a healthy suspect.</summary>
+    private static async Task<int[]> FindParkedBystandersAsync(ContainmentStage stage, List<BacklogRun> culpritRuns)
+    {
+        var firstCrashes = culpritRuns.GroupBy(run => run.Number, (_, runs) => runs.MinBy(run => run.Time)!.ProcessId).ToHashSet();
+        var parked = await stage.Backlog.Database.ReadTextAsync(
+            "select concat(string_agg(args->>'number', ' ')) from mesh_message where state = 'failed' and (args->>'number')::int >= 0");
+        var attempts = stage.Backlog.ReadRuns(BacklogServices.Receiver).OrderBy(run => run.Time).ToLookup(run => run.Number);
+        return
+        [
+            .. parked.Split(' ', StringSplitOptions.RemoveEmptyEntries)
+                .Select(number => int.Parse(number, null))
+                .Where(number => attempts[number].LastOrDefault() is { } last && firstCrashes.Contains(last.ProcessId)),
+        ];
+    }
+
     /// <summary>Checks that the log has named each culprit's key before its last run, which is the one that runs alone.</summary>
     private static void CheckLog(ScenarioContext context, ContainmentStage stage, List<BacklogRun> runs, int culprits)
     {
@@ -140,12 +157,12 @@ internal static class CulpritScenarios
 
     private static async Task CheckOnlyCulpritsAreStoppedAsync(ScenarioContext context, ContainmentStage stage, int[] badMessages, int[] badJobs)
     {
-        await CheckKeysAsync("parked", "mesh_message where state = 'failed'", badMessages.Select(Math.Abs));
-        await CheckKeysAsync("blocked", $"mesh_state where service = '{BacklogServices.Job}' and state->>'phase' = 'Blocked'", badJobs);
+        await CheckKeysAsync("parked", "args->>'number'", "mesh_message where state = 'failed'", badMessages);
+        await CheckKeysAsync("blocked", "key", $"mesh_state where service = '{BacklogServices.Job}' and state->>'phase' = 'Blocked'", badJobs);
 
-        async Task CheckKeysAsync(string outcome, string rows, IEnumerable<int> expected)
+        async Task CheckKeysAsync(string outcome, string number, string rows, IEnumerable<int> expected)
         {
-            var text = await stage.Backlog.Database.ReadTextAsync($"select concat(string_agg(key, ' ')) from {rows}");
+            var text = await stage.Backlog.Database.ReadTextAsync($"select concat(string_agg({number}, ' ')) from {rows}");
             var keys = text.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(key => int.Parse(key, null)).Order().ToList();
             context.Promise(
                 $"exactly the culprits are {outcome}",

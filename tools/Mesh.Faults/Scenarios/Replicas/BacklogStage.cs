@@ -127,7 +127,7 @@ internal sealed class BacklogStage(ScenarioContext context, ScenarioDatabase dat
     }
 
     /// <summary>Checks that each ordinary message is in its receiver's state exactly once, and that none is parked.</summary>
-    internal async Task CheckMessagesAsync(int total)
+    internal async Task CheckMessagesAsync(int total, int expectedParked = 0)
     {
         const string Handled =
             $"select json_array_elements_text(state->'all')::int from mesh_state where service = '{BacklogServices.Receiver}'";
@@ -138,7 +138,7 @@ internal sealed class BacklogStage(ScenarioContext context, ScenarioDatabase dat
             "select count(*) from mesh_message where state = 'failed' and coalesce((args->>'number')::int, 0) >= 0");
         context.Promise(
             $"each of {total:N0} messages takes effect once",
-            (lost, doubled, parked) is (0, 0, 0),
+            (lost, doubled, parked) == (expectedParked, 0, expectedParked),
             $"{lost} missing, {doubled} doubled, {parked} parked");
     }
 

@@ -32,7 +32,7 @@ internal sealed class OverloadDriver(IMesh mesh) : BackgroundService
         File.Move($"{path}.part", path);
     }
 
-    /// <summary>Groups the cases that run in turn. Three stateless cases take as long as a stored case, and their peaks must not coincide.</summary>
+    /// <summary>Groups the cases that run in turn. The peaks of the stateless cases must not coincide.</summary>
     private static IEnumerable<OverloadCase[]> CreateSequences()
     {
         var stateless = OverloadCase.All.Where(one => !one.IsStored).GroupBy(one => (one.Milliseconds, one.Attempts));
@@ -50,14 +50,18 @@ internal sealed class OverloadDriver(IMesh mesh) : BackgroundService
         await Task.WhenAll(references.Values.Select(caller => caller.KeepBusyAsync(Task.Delay(WarmUpTime))));
 
         var began = new ConcurrentDictionary<OverloadCase, double>();
-        var load = Task.WhenAll(CreateSequences().Select(async sequence =>
+        foreach (var half in CreateSequences().GroupBy(sequence => sequence[0].IsStored)) // two slow cores cannot carry both halves
         {
-            foreach (var one in sequence)
+            var load = Task.WhenAll(half.Select(async sequence =>
             {
-                began[one] = await callers[one].OverloadAsync(one);
-            }
-        }));
-        await Task.WhenAll(references.Values.Select(caller => caller.KeepBusyAsync(load)).Append(load));
+                foreach (var one in sequence)
+                {
+                    began[one] = await callers[one].OverloadAsync(one);
+                }
+            }));
+            var busy = references.Where(reference => reference.Key.IsStored == half.Key).Select(reference => reference.Value.KeepBusyAsync(load));
+            await Task.WhenAll(busy.Append(load));
+        }
 
         var runs = new RunFiles(ContainmentServices.Folder).Read(OverloadServices.Name).Select(run => run.Number).ToHashSet();
         return

@@ -55,11 +55,9 @@ internal sealed record CommandFile(string Argument, string Text)
         return PartsOf(source.Path, replaces).Select(part => (IReadOnlyList<CommandFile>)[.. files, new(source.Argument, part)]);
     }
 
-    /// <summary>A node sees one part at a time, so only the client can refuse a truncated export before its first part replaces data.</summary>
     private static IEnumerable<string> PartsOf(string path, bool mustBeComplete)
     {
-        using var file = mustBeComplete ? Guard(path, () => CompleteExport.Open(path, StrictUtf8)) : Open(path);
-        using var parts = LineParts.Of(file, path).GetEnumerator();
+        using var parts = ExportFile.ReadParts(path, StrictUtf8, mustBeComplete).GetEnumerator();
         while (Guard(path, parts.MoveNext))
         {
             yield return parts.Current;
@@ -68,11 +66,9 @@ internal sealed record CommandFile(string Argument, string Text)
 
     private static string ReadFile(string path)
     {
-        using var file = Open(path);
+        using var file = Guard(path, () => new StreamReader(path, StrictUtf8));
         return Guard(path, () => Read(file, path));
     }
-
-    private static StreamReader Open(string path) => Guard(path, () => new StreamReader(path, StrictUtf8));
 
     private static T Guard<T>(string path, Func<T> read)
     {

@@ -14,23 +14,17 @@ internal static class PortableLinks
         IStateArchive archive, string? service, string? key, long maxMessages, bool includesEntries,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
+        var earlierRows = new Dictionary<DurableKey, List<WorkRow>>(); // of the keys whose deletion waits
         await foreach (var item in archive.ExportAsync(service, key, maxMessages, includesEntries, cancellationToken).ConfigureAwait(false))
         {
-            if (item is not MessageItem { Message.Kind: WorkKind.Cancellation } message
-                || WorkRow.From(message) is not { Links.DeletedIn: not null } deletion)
+            if (item is DeletionNotice)
             {
-                yield return item;
-                continue;
+                earlierRows[item.Key] = [];
             }
-
-            var spared = await archive.ExportAsync(item.Key.Service, item.Key.Key, long.MaxValue, includesEntries: false, cancellationToken)
-                .OfType<MessageItem>()
-                .Select(WorkRow.From)
-                .Where(row => row.Seq < deletion.Seq && AdmissionRules.CanBeCovered(row) && !AdmissionRules.Covers(deletion, row))
-                .Select(row => row.Id.GetValueOrDefault())
-                .ToArrayAsync(cancellationToken)
-                .ConfigureAwait(false);
-            yield return Change(message, links => links with { DeletedIn = null, Keeps = spared.Length > 0 ? spared : null });
+            else
+            {
+                yield return item is MessageItem message && earlierRows.TryGetValue(item.Key, out var rows) ? Link(message, rows) : item;
+            }
         }
     }
 
@@ -44,6 +38,27 @@ internal static class PortableLinks
                 DeletedIn = links.DeletedIn is null ? null : 0,
             })
             : item;
+
+    /// <summary>Lets a deletion name the earlier rows that it spares. Adds a row that a deletion could cover to those rows.</summary>
+    private static MessageItem Link(MessageItem item, List<WorkRow> earlierRows)
+    {
+        var row = WorkRow.From(item);
+        if (row is { Kind: WorkKind.Cancellation, Method: CancellationMethods.Key })
+        {
+            Guid[] spared = [.. earlierRows.Where(earlier => IsSpared(earlier, row)).Select(earlier => earlier.Id).OfType<Guid>()];
+            return Change(item, links => links with { DeletedIn = null, Keeps = spared.Length > 0 ? spared : null });
+        }
+
+        if (AdmissionRules.CanBeCovered(row))
+        {
+            earlierRows.Add(new(item.Key, item.Message with { Body = [] }));
+        }
+
+        return item;
+    }
+
+    private static bool IsSpared(WorkRow row, WorkRow deletion) => !AdmissionRules.Covers(deletion, row)
+        || (row.State == WorkState.New && row.Columns.CommitOrder > deletion.Columns.CommitOrder);
 
     private static MessageItem Change(MessageItem item, Func<RowLinks, RowLinks> change) =>
         item with { Message = item.Message with { Envelope = WorkRow.From(item).WriteLinks(change) } };

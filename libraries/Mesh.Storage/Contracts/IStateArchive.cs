@@ -5,8 +5,8 @@ namespace Mesh.Storage;
 internal interface IStateArchive
 {
     /// <summary>
-    /// Returns one consistent snapshot of the store, however long the export takes. The keys come first, in order. The messages follow,
-    /// ordered by number.
+    /// Returns one consistent snapshot of the store, however long the export takes. The keys come first, in order. Each
+    /// <see cref="DeletionNotice"/> follows, and then the messages, ordered by number.
     /// </summary>
     /// <param name="service">The service whose data to return; null for all services.</param>
     /// <param name="key">The key whose data to return; null for all keys of the service.</param>

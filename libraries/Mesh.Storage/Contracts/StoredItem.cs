@@ -60,6 +60,18 @@ internal sealed record MessageItem(DurableKey Key, StoredMessage Message) : Stor
         : $"{RowSql.SelectAll(columns, filter, "mesh_message m")} order by seq limit {most}";
 }
 
+/// <summary>Announces that the messages of an export include a deletion of the key. It is not part of an export's file.</summary>
+/// <param name="Key">The key.</param>
+internal sealed record DeletionNotice(DurableKey Key) : StoredItem(Key)
+{
+    /// <inheritdoc/>
+    public override int Bytes => 0;
+
+    /// <inheritdoc cref="EntryItem.Query"/>
+    public static string Query(string filter) =>
+        $"select distinct service, key from ({RowSql.SelectAll("service, key", $"{filter} and {RowSql.IsKeyDeletion}")}) as deletions";
+}
+
 /// <summary>An ID of the inbox. The ID is a hash that does not show its receiver, so the item's key is empty.</summary>
 /// <param name="Id">See <see cref="InboxItem.CreateId"/>.</param>
 /// <param name="Row">What the inbox knows about the ID.</param>

@@ -159,6 +159,7 @@ internal sealed class PostgresArchive(PostgresConnections connections, bool hasS
           where not exists (select from mesh_state s where s.service = m.service and s.key = m.key) order by service, key
           """,
             ReadKey),
+        (DeletionNotice.Query(filter), row => new DeletionNotice(new(row.GetString(0), row.GetString(1)))),
         (SelectMessages(filter, mostMessages),
             row => PostgresRows.ReadItem(row) with { Answers = row.GetBytesOrNull(PostgresRows.ItemColumnCount) }),
         (EntryItem.Query(filter),
@@ -205,10 +206,10 @@ internal sealed class PostgresArchive(PostgresConnections connections, bool hasS
         }
     }
 
-    /// <summary>An import numbers the rows in the order of the export, so new jobs and their cancellations have their commit order.</summary>
+    /// <summary>An import numbers the rows in the order of the export, so new jobs and the rows that remove them have their commit order.</summary>
     private static string SelectMessages(string filter, long limit)
     {
-        const string IsReordered = $"(kind = 'job' or (kind = 'cancellation' and method = '{CancellationMethods.Job}'))";
+        const string IsReordered = $"(kind = 'job' or (kind = 'cancellation' and method = '{CancellationMethods.Job}') or ({RowSql.IsKeyDeletion}))";
         var all = filter == StoredItem.All ? "mesh_message" : $"({RowSql.SelectAll("*", filter)}) as selected";
         return $"""
             select {PostgresRows.ItemColumns}, {AnswersOfMessage} from (

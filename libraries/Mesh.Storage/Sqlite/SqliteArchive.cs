@@ -102,6 +102,7 @@ internal sealed class SqliteArchive(string file, SqliteSession writer, SqliteSes
           where not exists (select 1 from mesh_state s where s.service = m.service and s.key = m.key) order by service, key
           """,
             ReadKey),
+        (DeletionNotice.Query(filter), row => new DeletionNotice(ReadName(row))),
         (MessageItem.Query($"{RowSql.Columns}, {AnswersOfMessage}", filter, mostMessages),
             row => SqliteMailboxes.ReadItem(row) with { Answers = SqliteStatements.Bytes(row, row.FieldCount - 1) }),
         (EntryItem.Query(filter), row => new EntryItem(ReadName(row), row.GetString(2), new(row.GetString(3), SqliteStatements.Bytes(row, 4)!))),

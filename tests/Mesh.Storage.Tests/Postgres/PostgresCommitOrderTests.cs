@@ -51,6 +51,19 @@ public sealed class PostgresCommitOrderTests(PostgresServer server) : StoreTest(
     }
 
     [StoreFact]
+    public async Task Export_JobAndDeletionOfItsKeyInOneCommit_AnnouncesTheDeletionAndKeepsTheirOrder()
+    {
+        await Store.CommitAsync(new() { Before = await ClaimAsync("anna"), Sent = [Job, Cancellation with { Method = CancellationMethods.Key }] }, default);
+
+        foreach (var (service, key) in new[] { (null, null), (Job.To.Service, (string?)Job.To.Key) })
+        {
+            var items = await Store.Archive!.ExportAsync(service, key, mostMessages: 10, default).Where(item => item is not KeyItem).ToListAsync();
+            Assert.Equal(new DeletionNotice(Job.To), items[0]);
+            Assert.Equal([WorkKind.Job, WorkKind.Cancellation], items.Skip(1).Cast<MessageItem>().Select(item => item.Message.Kind));
+        }
+    }
+
+    [StoreFact]
     public async Task Commit_RoleMayOnlyInsertIntoTheOutbox_GetsAnOrder()
     {
         var role = $"sender_{Guid.NewGuid():N}";

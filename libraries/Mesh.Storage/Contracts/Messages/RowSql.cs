@@ -31,6 +31,8 @@ internal static class RowSql
 
     public const string IsReadyJob = $"{IsReady} and kind = 'job' and due is null";
 
+    public const string IsKeyDeletion = $"kind = 'cancellation' and method = '{CancellationMethods.Key}'";
+
     public const string IsNamed = "name is not null and lane <> 'new'";
 
     /// <summary>The key of a message, and null for a job. The name and the key of a job can together exceed the size of an index entry.</summary>

@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using System.Net.Sockets;
 
 namespace Mesh.Transport;
@@ -17,14 +16,12 @@ internal static class Retransmission
     private const int TcpLevel = 6;
     private const int Congestion = 13;
     private const int ThinLinearTimeouts = 16;
+    private const int MaxTimeout = 44;
+
+    private const int MaxTimeoutMilliseconds = 1_000; // the lowest value that Linux accepts
 
     /// <summary>Enables it for what this side sends. Has no effect where the system's congestion control is BBR.</summary>
-    public static void UseLinearTimeouts(Socket socket)
-    {
-        Span<byte> on = stackalloc byte[sizeof(int)];
-        BinaryPrimitives.WriteInt32LittleEndian(on, 1);
-        Set(socket, ThinLinearTimeouts, on);
-    }
+    public static void UseLinearTimeouts(Socket socket) => Set(socket, ThinLinearTimeouts, BitConverter.GetBytes(1));
 
     /// <summary>
     /// Enables it regardless of the system's congestion control, by switching to Reno: with BBR, Linux never classifies a connection as
@@ -34,6 +31,17 @@ internal static class Retransmission
     {
         Set(socket, Congestion, "reno"u8);
         UseLinearTimeouts(socket);
+    }
+
+    /// <summary>Limits the interval to one second. Has no effect before Linux 6.15.</summary>
+    /// <remarks>
+    /// Lost acknowledgments inflate the measured round trip, and with it even a constant interval. Linux counts retransmissions before it
+    /// gives up on a connection, so a short interval needs the time limit of <see cref="KeepAlive"/>.
+    /// </remarks>
+    public static void LimitTimeouts(Socket socket)
+    {
+        KeepAlive.Begin(socket);
+        Set(socket, MaxTimeout, BitConverter.GetBytes(MaxTimeoutMilliseconds));
     }
 
     private static void Set(Socket socket, int option, ReadOnlySpan<byte> value)
@@ -49,7 +57,7 @@ internal static class Retransmission
         }
         catch (SocketException)
         {
-            // a sandbox that has only the common options
+            // an older kernel, or a sandbox that has only the common options
         }
     }
 }

@@ -11,6 +11,8 @@ public sealed class RetransmissionTests
     private const int Tcp = 6;
     private const int Congestion = 13;
     private const int ThinLinearTimeouts = 16;
+    private const int UserTimeout = 18;
+    private const int MaxTimeout = 44;
 
     [Fact]
     public async Task BothEndsOfALinkRepeatLostPacketsAtEvenIntervals()
@@ -43,15 +45,26 @@ public sealed class RetransmissionTests
         }
     }
 
-    private static bool HasLinearTimeouts(Socket socket)
+    [Fact]
+    public void LimitTimeouts_KernelHasTheOption_WaitsOneSecondAtMostAndGivesUpAfterThirty()
     {
-        if (!OperatingSystem.IsLinux())
-        {
-            return false; // no other system has the option
-        }
+        using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
 
-        Span<byte> value = stackalloc byte[sizeof(int)];
-        socket.GetRawSocketOption(Tcp, ThinLinearTimeouts, value);
-        return value[0] != 0;
+        Retransmission.LimitTimeouts(socket);
+
+        Assert.NotEqual(0, socket.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive));
+        if (File.Exists("/proc/sys/net/ipv4/tcp_rto_max_ms"))
+        {
+            Assert.Equal((1_000, 30_000), (GetOption(socket, MaxTimeout), GetOption(socket, UserTimeout)));
+        }
     }
+
+    private static int GetOption(Socket socket, int option)
+    {
+        Span<byte> value = stackalloc byte[sizeof(int)];
+        socket.GetRawSocketOption(Tcp, option, value);
+        return BitConverter.ToInt32(value);
+    }
+
+    private static bool HasLinearTimeouts(Socket socket) => OperatingSystem.IsLinux() && GetOption(socket, ThinLinearTimeouts) != 0;
 }

@@ -1,5 +1,6 @@
 using Mesh.Keys;
 using Microsoft.AspNetCore.Authorization;
+using Microsoft.AspNetCore.Authorization.Infrastructure;
 
 namespace Mesh.Tests.Background;
 
@@ -12,12 +13,51 @@ public sealed class EventPoliciesTests
     [InlineData(typeof(Bulletin), typeof(Bulletin), true)]
     [InlineData(typeof(Bulletin), typeof(SecretBulletin), false)]
     public void AreAmong_GatewayHasCheckedOnlyABareAuthorize_HoldsForEventsThatNeedNoMore(Type topic, Type published, bool isSent) =>
-        Assert.Equal(isSent, EventPolicies.AreAmong(EventPolicies.Of(topic, published), EventPolicies.Identify([new AuthorizeAttribute()])));
+        Assert.Equal(isSent, EventPolicies.AreAmong(EventPolicies.Of(topic, published), EventPolicies.Of(typeof(Payroll), typeof(Payroll))));
 
     [Fact]
     public void AreAmong_GatewayHasCheckedEachAttributeInAnotherOrder_Holds() => Assert.True(EventPolicies.AreAmong(
         EventPolicies.Of(typeof(Payroll), typeof(BonusGranted)),
-        EventPolicies.Identify([new AuthorizeAttribute(), new AuthorizeAttribute("other"), new AuthorizeAttribute { Roles = "admin" }])));
+        EventPolicies.Of(typeof(Audit), typeof(Audit))));
+
+    [Theory]
+    [InlineData(typeof(ForUsers), true)]
+    [InlineData(typeof(AlsoForUsers), true)]
+    [InlineData(typeof(ForAdmins), false)]
+    [InlineData(typeof(ForUsersOfBerlin), false)]
+    public void AreAmong_AttributeHasItsOwnRequirements_HoldsOnlyForEqualArguments(Type published, bool isSent) =>
+        Assert.Equal(isSent, EventPolicies.AreAmong(EventPolicies.Of(published, published), EventPolicies.Of(typeof(ForUsers), typeof(ForUsers))));
+
+    [Fact]
+    public void Of_ArraysInTheArgumentsDiffer_Differs() => Assert.NotEqual(
+        EventPolicies.Of(typeof(ForUsersOfBerlin), typeof(ForUsersOfBerlin)), EventPolicies.Of(typeof(ForUsersOfParis), typeof(ForUsersOfParis)));
+
+    [Authorize]
+    [Authorize("other")]
+    [Authorize(Roles = "admin")]
+    private sealed record Audit;
+
+    [Needs("user")]
+    private record ForUsers;
+
+    private sealed record AlsoForUsers : ForUsers;
+
+    [Needs("admin")]
+    private sealed record ForAdmins;
+
+    [Needs("user", Offices = ["Berlin"])]
+    private sealed record ForUsersOfBerlin;
+
+    [Needs("user", Offices = ["Paris"])]
+    private sealed record ForUsersOfParis;
+
+    [AttributeUsage(AttributeTargets.Class)]
+    private sealed class NeedsAttribute(string role) : Attribute, IAuthorizationRequirementData
+    {
+        public string[] Offices { get; set; } = [];
+
+        public IEnumerable<IAuthorizationRequirement> GetRequirements() => [new RolesAuthorizationRequirement([role, .. Offices])];
+    }
 
     [Authorize]
     private record Payroll;

@@ -15,11 +15,15 @@ namespace Mesh.Gateway.Events;
 /// </remarks>
 internal static class EventTypeCatalog
 {
+    private static readonly Lazy<ILookup<string, (Type Type, Type Base)>> Members = new(() => Group(FindAssemblies().SelectMany(GetTypes)));
     private static readonly Lazy<FrozenDictionary<string, ImmutableArray<object>>> Found =
-        new(() => Read(FindAssemblies().SelectMany(GetTypes)));
+        new(() => Members.Value.ToFrozenDictionary(topic => topic.Key, ReadAttributes));
 
     /// <summary>The attributes of each topic whose event type has <c>[MeshTopic]</c> or an authorization attribute.</summary>
     internal static FrozenDictionary<string, ImmutableArray<object>> Attributes => Found.Value;
+
+    /// <summary>Returns the IDs of the policies among the <see cref="Attributes"/> of a topic.</summary>
+    internal static IEnumerable<byte> GetPolicies(string topic) => Members.Value[topic].SelectMany(member => EventPolicies.Of(member.Base, member.Type));
 
     /// <summary>Returns the types of an assembly, except those that need an assembly that is not deployed.</summary>
     internal static IEnumerable<Type> GetTypes(Assembly assembly)
@@ -34,26 +38,30 @@ internal static class EventTypeCatalog
         }
     }
 
-    /// <summary>A listener receives all event types of a topic, so it must pass the policies of the derived types too.</summary>
-    private static FrozenDictionary<string, ImmutableArray<object>> Read(IEnumerable<Type> types)
+    /// <summary>If a type declares a topic's name, another type has that name only by accident, such as a service class.</summary>
+    private static ILookup<string, (Type Type, Type Base)> Group(IEnumerable<Type> types)
     {
-        var topics =
+        var members =
             from type in types
             where IsCandidate(type)
             let topic = Topic.Identify(type)
             where topic.Name is not null
-            group (Type: type, Base: topic.Type) by topic.Name!;
-        return topics.ToFrozenDictionary(topic => topic.Key, topic =>
-        {
-            // If a type declares the topic's name, another type has that name only by accident, such as a service class.
-            var members = topic.Any(member => IsNamed(member.Base)) ? topic.Where(member => IsNamed(member.Base)) : topic;
-            return members
-                .SelectMany(member => member.Base.GetCustomAttributes(inherit: true)
-                    .Concat(member.Type.GetCustomAttributes(inherit: true).Where(AttributePolicy.Restricts)))
-                .Distinct()
-                .ToImmutableArray();
-        });
+            group (Type: type, Base: topic.Type) by topic.Name! into topic
+            let isDeclared = topic.Any(member => IsNamed(member.Base))
+            from member in topic
+            where !isDeclared || IsNamed(member.Base)
+            select (Topic: topic.Key, Member: member);
+        return members.ToLookup(entry => entry.Topic, entry => entry.Member);
     }
+
+    /// <summary>A listener receives all event types of a topic, so it must pass the policies of the derived types too.</summary>
+    private static ImmutableArray<object> ReadAttributes(IEnumerable<(Type Type, Type Base)> members) =>
+    [
+        .. members
+            .SelectMany(member => member.Base.GetCustomAttributes(inherit: true)
+                .Concat(member.Type.GetCustomAttributes(inherit: true).Where(AttributePolicy.Restricts)))
+            .Distinct(),
+    ];
 
     private static bool IsNamed(Type type) => type.IsDefined(typeof(MeshTopicAttribute), inherit: false);
 

@@ -45,7 +45,7 @@ internal static class TopicEndpoint
 
         try
         {
-            await ListenAsync(context, request, AttributePolicy.IsRequired(attributes) ? EventPolicies.Identify(attributes) : [], streams.Ending);
+            await ListenAsync(context, request, AttributePolicy.IsRequired(attributes) ? GetPolicies(context, request.Key.Topic) : [], streams.Ending);
         }
         catch (Exception end) when (end is OperationCanceledException or MeshException)
         {
@@ -69,6 +69,10 @@ internal static class TopicEndpoint
         .. EventTypeCatalog.Attributes.GetValueOrDefault(topic, [])
             .Union(context.Features.Get<ExposedTopics>()?.Attributes.GetValueOrDefault(topic, []) ?? []),
     ];
+
+    /// <summary>Returns the IDs of the policies among those attributes.</summary>
+    private static byte[] GetPolicies(HttpContext context, string topic) =>
+        [.. EventTypeCatalog.GetPolicies(topic), .. context.Features.Get<ExposedTopics>()?.Policies.GetValueOrDefault(topic) ?? []];
 
     /// <summary>Checks that the topic is exposed, and runs the node's filters. If the listener is refused, writes the response.</summary>
     private static async Task<bool> IsAdmittedAsync(HttpContext context, TopicKey key, ImmutableArray<object> attributes)

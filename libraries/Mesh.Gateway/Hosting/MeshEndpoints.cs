@@ -8,6 +8,7 @@ using Mesh.Gateway.Events;
 using Mesh.Gateway.Hosting;
 using Mesh.Gateway.Http;
 using Mesh.Hosting;
+using Mesh.Keys;
 using Mesh.Primitives;
 using Mesh.TypedServices;
 using Mesh.Upstreams;
@@ -164,11 +165,14 @@ public static class MeshEndpoints
         var topics = eventTypes.Select(Topic.Identify)
             .Select(topic => KeyValuePair.Create(topic.Name ?? "", topic.Type.GetCustomAttributes(inherit: true).ToImmutableArray()))
             .ToArray();
+        var policies = eventTypes.Select(Topic.Identify)
+            .Select(topic => KeyValuePair.Create(topic.Name ?? "", EventPolicies.Of(topic.Type, topic.Type)))
+            .ToArray();
         ExposureCheck.ThrowIfAuthorizationIsIgnored(topics);
         builder.Add(endpoint =>
         {
             var earlier = endpoint.Metadata.OfType<ExposedTopics>().LastOrDefault() ?? ExposedTopics.None;
-            endpoint.Metadata.Add(new ExposedTopics(earlier.Attributes.SetItems(topics)));
+            endpoint.Metadata.Add(new ExposedTopics(earlier.Attributes.SetItems(topics), earlier.Policies.SetItems(policies)));
         });
         return builder;
     }

@@ -68,11 +68,17 @@ internal static class StateOptionsReader
         }
 
         var directories = FindSharedDirectories(node, environment, machine);
-        var isContainer = NodeEnvironment.IsContainer(environment) || !string.IsNullOrEmpty(environment("KUBERNETES_SERVICE_HOST"))
-            || (environment(NodeEnvironment.ContainerVariable) is null && directories.Take(1).Any(machine.IsInContainerLayer));
+        var isContainer = NodeEnvironment.IsContainer(environment) || !string.IsNullOrEmpty(environment("KUBERNETES_SERVICE_HOST"));
         if (isContainer && !machine.IsDevelopment)
         {
             return StateOptions.Without("files in a container are lost when the container is removed");
+        }
+
+        if (!machine.IsDevelopment && string.IsNullOrEmpty(environment(NodeEnvironment.ContainerVariable))
+            && directories is [var layer, ..] && machine.IsInContainerLayer(layer))
+        {
+            return StateOptions.Without(
+                $"{layer} is on an overlay file system, which is lost with its container (outside a container, set {NodeEnvironment.ContainerVariable}=false)");
         }
 
         return directories is [var directory, .. var others]

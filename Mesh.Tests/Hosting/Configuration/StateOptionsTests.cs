@@ -99,6 +99,15 @@ public sealed class StateOptionsTests
         Assert.Equal((hasStore, hasStore), (state.Provider is not null, state.WhyMissing is null));
     }
 
+    [Fact]
+    public void Default_OnAnOverlayWithAnEmptyVariable_IsRefusedWithTheOverride()
+    {
+        var state = StateOf("", Machine with { IsInContainerLayer = _ => true }, ("DOTNET_RUNNING_IN_CONTAINER", ""));
+
+        Assert.Contains("is on an overlay file system", state.WhyMissing);
+        Assert.Contains("DOTNET_RUNNING_IN_CONTAINER=false", state.WhyMissing);
+    }
+
     [Theory]
     [InlineData("10.96.0.1", false, false)]
     [InlineData("10.96.0.1", true, true)]

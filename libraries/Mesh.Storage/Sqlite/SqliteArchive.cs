@@ -86,7 +86,7 @@ internal sealed class SqliteArchive(string file, SqliteSession writer, SqliteSes
         }
         catch (OperationCanceledException late)
         {
-            var why = writer.IsLocked ? SqliteSession.Locked : $"a write to {file} did not complete in time. Check the disk";
+            var why = writer.IsLocked ? SqliteSession.Locked : $"a write to {file} did not complete in time. Unless an import is running, check the disk";
             throw new DatabaseException(DatabaseFault.NotReached, why, late);
         }
     }

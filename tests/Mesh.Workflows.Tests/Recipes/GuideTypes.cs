@@ -214,7 +214,8 @@ public sealed class BidWorkflow : IWorkflowDefinition<Offer, int>
         var last = await context.LoopAsync("raises", first, _ => context.Now < end, async (round, bid) =>
         {
             round.SetView(bid);
-            var request = await round.ReceiveRequestAsync<Increase, int>("raise", end - round.Now, cancellationToken);
+            var remaining = end > round.Now ? end - round.Now : TimeSpan.Zero;
+            var request = await round.ReceiveRequestAsync<Increase, int>("raise", remaining, cancellationToken);
             if (request is { Value.Cents: > 0 } && request.Value.Cents <= int.MaxValue - bid.Cents)
             {
                 bid = bid with { Status = BidStatus.Raised, Cents = bid.Cents + request.Value.Cents };

@@ -21,6 +21,7 @@ internal static class IndexScenarios
     private static async Task AddIndexAsync(ScenarioContext context)
     {
         var (older, newer) = (await OtherBuild.WithoutIndexAsync(), await OtherBuild.WithNextProtocolAsync());
+        context.ExtendTimeLimit(TimeSpan.Zero); // the two builds can take half of the limit
         var database = await ReplicaScenarios.StartDatabaseAsync(context);
         var cluster = await context.StartAsync(3, setUp: (setup, _) => setup.WithStore(database.ConnectionString) with { Assembly = older });
 

@@ -46,9 +46,14 @@ internal static class ReplicaMigrationScenarios
                 context.Promise($"{node.Name} rejoins with the setting", JoinsWithin, await cluster.AgreeWithinAsync(JoinsWithin, withSeeds));
             }
 
-            // Step 2: the replicas start, and both clusters serve.
-            await Cluster.StartAsync(replicas);
-            context.Promise("the replicas form their cluster", JoinsWithin, await cluster.AgreeWithinAsync(JoinsWithin, replicas));
+            // Step 2: the replicas start, and both clusters serve. They start in turn, because they share the saturated processors.
+            for (var started = 1; started <= replicas.Length; started++)
+            {
+                var running = replicas[..started];
+                await running[^1].StartAsync();
+                context.Promise($"{running[^1].Name} runs as a replica", JoinsWithin, await cluster.AgreeWithinAsync(JoinsWithin, running));
+            }
+
             await context.DelayAsync(context.FullOrShort(30, 10));
 
             // Step 3: the nodes with seeds stop.

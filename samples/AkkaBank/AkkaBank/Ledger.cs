@@ -3,6 +3,7 @@ using Akka.Hosting;
 using Akka.Pattern;
 using Akka.Persistence.Journal;
 using Akka.Persistence.Query;
+using Akka.Persistence.Sql.Config;
 using Akka.Persistence.Sql.Hosting;
 using Akka.Persistence.Sql.Query;
 using Akka.Streams;
@@ -51,6 +52,8 @@ public sealed class BookingTagger : IWriteEventAdapter
 
 public static class JournalRegistration
 {
+    /// <summary>The tags are in a column. With a tag table, Akka.Persistence.Sql 1.5.73 scans that whole table for each event of a query.</summary>
     public static AkkaConfigurationBuilder WithBankJournal(this AkkaConfigurationBuilder akka, string database) => akka.WithSqlPersistence(
-        database, ProviderName.PostgreSQL15, journalBuilder: journal => journal.AddWriteEventAdapter<BookingTagger>("tagger", [typeof(Booked)]));
+        database, ProviderName.PostgreSQL15, tagStorageMode: TagMode.Csv,
+        journalBuilder: journal => journal.AddWriteEventAdapter<BookingTagger>("tagger", [typeof(Booked)]));
 }

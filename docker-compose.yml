@@ -38,7 +38,7 @@ x-node: &node
   healthcheck:
     test: ["CMD", "dotnet", "/app/Mesh.Node.dll", "--health", "http://127.0.0.1:8080/health/ready"]
     interval: 5s
-    timeout: 3s
+    timeout: 10s
     start_period: 20s
     retries: 3
 

@@ -36,7 +36,7 @@ internal static class HealthProbe
 
     /// <summary>
     /// Sends one GET over its own connection, and returns the raw response. An <c>HttpClient</c> would more than double the
-    /// processor time of a check, which every container of the cluster runs every other second.
+    /// processor time of a check, which every container of the cluster runs every five seconds.
     /// </summary>
     private static async Task<string> AskAsync(Uri url, TlsFiles? tls, CancellationToken cancellation)
     {

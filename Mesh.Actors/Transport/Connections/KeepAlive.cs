@@ -9,7 +9,7 @@ namespace Mesh.Transport;
 /// Makes the operating system close a connection whose peer's machine or network is gone: nothing is received then, not even a
 /// close, and a side that only listens would keep the connection forever.
 /// </summary>
-/// <remarks>A frozen process keeps its connections: its machine still answers for it.</remarks>
+/// <remarks>A frozen process keeps a connection until its receive buffer is full, because its machine still answers for it.</remarks>
 internal static class KeepAlive
 {
     private const int IdleSeconds = 15;

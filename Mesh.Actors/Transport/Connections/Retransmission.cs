@@ -33,7 +33,7 @@ internal static class Retransmission
         UseLinearTimeouts(socket);
     }
 
-    /// <summary>Limits the interval to one second. Has no effect before Linux 6.15.</summary>
+    /// <summary>Enables keep-alive, and limits the interval to one second. The limit needs Linux 6.15.</summary>
     /// <remarks>
     /// Lost acknowledgments inflate the measured round trip, and with it even a constant interval. Linux counts retransmissions before it
     /// gives up on a connection, so a short interval needs the time limit of <see cref="KeepAlive"/>.

@@ -133,7 +133,7 @@ internal sealed class MeshTransport : Akka.Remote.Transport.Transport, IAsyncDis
             var host = HostName.RemoveBrackets(remote.Host!);
             LoopbackConnections.DisableRetries(socket, host);
             await socket.ConnectAsync(host, remote.Port!.Value, cancellation).ConfigureAwait(false);
-            Retransmission.LimitTimeouts(socket);
+            Retransmission.LimitTimeouts(socket); // after connecting, so that the limit does not change the retries of a SYN
             connection = _factory.Create(socket);
             return _identity is null
                 ? connection

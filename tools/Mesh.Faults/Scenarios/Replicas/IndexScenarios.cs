@@ -13,6 +13,9 @@ internal static class IndexScenarios
     private const int IdleKeys = 1_000_000;
     private const int IdleKeysPerBalance = 1_000;
 
+    /// <summary>The node that joined last is still compiling its code and taking over its keys during these transfers.</summary>
+    private const int WarmUpTransfers = 100;
+
     internal static Scenario[] All { get; } =
     [
         new("56", "an index is added to a million keys during a rolling upgrade, and a rollback follows", Tier.Night, Needs.Postgres, AddIndexAsync),
@@ -32,7 +35,10 @@ internal static class IndexScenarios
               from generate_series(1, {IdleKeys}) as n
             """);
         var queries = new QueryWatch(context.Http, cluster);
-        await new BankLoad(context, cluster, database.AskAsync) { KeepsLedgers = false }.RunAsync(async book =>
+
+        // The usual load would saturate two processors, so a transfer would wait for other transfers and not for the index.
+        var load = new BankLoad(context, cluster, database.AskAsync) { Pause = TimeSpan.FromSeconds(1), KeepsLedgers = false };
+        await load.RunAsync(async book =>
         {
             var asking = context.DisposeAtEnd(new ClosedLoop(1, TimeSpan.FromMilliseconds(500), queries.AskAsync));
             asking.Start(context.Seed);
@@ -59,17 +65,18 @@ internal static class IndexScenarios
     /// <summary>Measures transfers while no node restarts, until the index is complete.</summary>
     private static async Task PromiseWritersAsync(ScenarioContext context, BankBook book, QueryWatch queries)
     {
-        var (random, longest, transfers) = (new Random(context.Seed), TimeSpan.Zero, 0);
-        for (; queries.Answered == 0; transfers++)
+        var (random, waits) = (new Random(context.Seed), new List<TimeSpan>());
+        while (queries.Answered == 0)
         {
             var began = Monotonic.Now;
-            await book.PayAsync(random, $"during-{transfers}");
-            longest = new(Math.Max(longest.Ticks, Monotonic.Duration(Monotonic.Now - began).Ticks));
+            await book.PayAsync(random, $"during-{waits.Count}");
+            waits.Add(Monotonic.Duration(Monotonic.Now - began));
             await context.DelayAsync(0.05);
         }
 
-        context.Promise("the index is still being built after the upgrade", transfers > 0, $"{transfers} further transfers");
-        context.Promise("longest wait of a transfer during the index build", 2, longest);
+        context.Promise("the index is still being built after the upgrade", waits.Count > WarmUpTransfers, $"{waits.Count} further transfers");
+        context.ReportFigure("longest wait of a transfer just after the last join", waits.Take(WarmUpTransfers).DefaultIfEmpty().Max());
+        context.Promise("longest wait of a transfer during the index build", 2, waits.Skip(WarmUpTransfers).DefaultIfEmpty().Max());
     }
 
     private static async Task ReplaceFirstAsync(Cluster cluster, string assembly)

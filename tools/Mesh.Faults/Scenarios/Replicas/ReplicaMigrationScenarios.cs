@@ -26,9 +26,10 @@ internal static class ReplicaMigrationScenarios
         await Cluster.StartAsync(withSeeds);
         context.Promise("the nodes with seeds form their cluster", JoinsWithin, await cluster.AgreeWithinAsync(JoinsWithin, withSeeds));
 
-        // Five nodes run at once. With a reminder in every account, two processors are saturated, and a node takes a minute to start.
+        // Five nodes run at once. The usual load would saturate two processors, and a node would take a minute to start.
         var load = new BankLoad(context, cluster, database.AskAsync)
         {
+            Pause = TimeSpan.FromSeconds(1),
             RemindEvery = 10,
             RemindingAccounts = 200,
             IsAlwaysAnswered = false,
@@ -46,14 +47,9 @@ internal static class ReplicaMigrationScenarios
                 context.Promise($"{node.Name} rejoins with the setting", JoinsWithin, await cluster.AgreeWithinAsync(JoinsWithin, withSeeds));
             }
 
-            // Step 2: the replicas start, and both clusters serve. They start in turn, because they share the saturated processors.
-            for (var started = 1; started <= replicas.Length; started++)
-            {
-                var running = replicas[..started];
-                await running[^1].StartAsync();
-                context.Promise($"{running[^1].Name} runs as a replica", JoinsWithin, await cluster.AgreeWithinAsync(JoinsWithin, running));
-            }
-
+            // Step 2: the replicas start, and both clusters serve.
+            await Cluster.StartAsync(replicas);
+            context.Promise("the replicas form their cluster", JoinsWithin, await cluster.AgreeWithinAsync(JoinsWithin, replicas));
             await context.DelayAsync(context.FullOrShort(30, 10));
 
             // Step 3: the nodes with seeds stop.

@@ -39,7 +39,7 @@ internal sealed class PostgresConversion(NpgsqlConnection connection) : StoreCon
         await using var command = new NpgsqlCommand(sql, connection) { CommandTimeout = 0 };
         foreach (var value in values)
         {
-            command.Parameters.Add(new() { Value = value is DateTimeOffset time ? time.UtcDateTime : value ?? DBNull.Value });
+            command.Parameters.Add(SqlCall.CreateParameter(value ?? DBNull.Value));
         }
 
         await using var rows = await command.ExecuteReaderAsync().ConfigureAwait(false);
@@ -100,8 +100,7 @@ internal sealed class PostgresConversion(NpgsqlConnection connection) : StoreCon
 
     protected override Guid? ReadId(DbDataReader row, int column) => row.IsDBNull(column) ? null : row.GetGuid(column);
 
-    protected override DateTimeOffset? ReadTime(DbDataReader row, int column) =>
-        row.IsDBNull(column) ? null : row.GetFieldValue<DateTimeOffset>(column);
+    protected override DateTimeOffset? ReadTime(DbDataReader row, int column) => row.GetTimeOrNull(column);
 
     private async Task WriteAsync(string sql, List<MessageItem> rows)
     {

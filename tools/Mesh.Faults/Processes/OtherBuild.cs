@@ -12,15 +12,16 @@ internal static class OtherBuild
     /// publish for one runtime, because the lock files are for all of them.
     /// </summary>
     private const string Options =
-        "--configuration Release --use-current-runtime --self-contained false --verbosity quiet --disable-build-servers "
+        "--configuration Release --use-current-runtime --verbosity quiet --disable-build-servers "
         + "-p:PublishReadyToRun=true -p:RunAnalyzers=false -p:GenerateDocumentationFile=false -p:NuGetAudit=false "
         + "-p:RestoreLockedMode=false -p:ContinuousIntegrationBuild=false -p:TreatWarningsAsErrors=false";
 
-    /// <summary>An earlier release targets an earlier .NET. It is built with this checkout's SDK, and runs on that SDK's runtime.</summary>
+    /// <summary>An earlier release targets an earlier .NET. It is built with this checkout's SDK, and includes its own runtime.</summary>
+    /// <remarks>The gateway of 0.9.0 fails on ASP.NET Core 11.</remarks>
     private const string ExtractCommit = """
         git -C "$2" archive "$3" | tar -x
         cp "$2/global.json" .
-        export RollForward=Major
+        includes_runtime=true
         """;
 
     private const string CopyCheckout = """
@@ -49,6 +50,7 @@ internal static class OtherBuild
     internal static Task<string> WithoutIndexAsync() => PublishAsync($"without-index-{HashProgram()}", $"{CopyCheckout}\n{RemoveIndex}");
 
     /// <summary>Builds the source that a script puts into its current folder, and keeps the program in the user's cache for the next run.</summary>
+    /// <remarks>The driver can be in a network namespace without a package source. <c>BUILD_NETWORK</c> then names another.</remarks>
     private static async Task<string> PublishAsync(string name, string prepareSource)
     {
         var cache = Environment.GetEnvironmentVariable("XDG_CACHE_HOME") is { Length: > 0 } own
@@ -62,7 +64,8 @@ internal static class OtherBuild
             {{prepareSource}}
             [ ! -d tools/Mesh.Faults ] || cd tools # releases up to 0.11.0 have it at the top
             [ -z "${NUGET_PACKAGES:-}" ] || NUGET_PACKAGES=${NUGET_PACKAGES%/}/ # releases before 1.8.1 build only with the final slash
-            dotnet publish Mesh.Faults --output "$1.part" {{Options}}
+            ${BUILD_NETWORK:+nsenter --net="$BUILD_NETWORK"} dotnet publish Mesh.Faults --output "$1.part" \
+                --self-contained "${includes_runtime:-false}" {{Options}}
             mv "$1.part" "$1" && rm -rf "$1.source"
             """;
         if (!File.Exists(program))

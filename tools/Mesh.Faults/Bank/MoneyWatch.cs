@@ -6,9 +6,11 @@ namespace Mesh.Faults.Bank;
 /// <summary>Counts the money twice a second: what accounts have and what is in their mailboxes, at one moment of the database.</summary>
 internal sealed class MoneyWatch : IAsyncDisposable
 {
+    /// <summary>In an upgrade, the tables begin as those of Mesh 1.x, where <c>args</c> is named <c>body</c>.</summary>
     private const string Money = """
         select (select coalesce(sum((state ->> 'cents')::bigint), 0) from mesh_state where service = 'account' and key between 'a' and 'r')
-             + (select coalesce(sum((args ->> 'cents')::bigint), 0) from mesh_message where service = 'account' and method like 'deposit%')
+             + (select coalesce(sum((coalesce(to_json(m) -> 'args', to_json(m) -> 'body') ->> 'cents')::bigint), 0)
+                  from mesh_message m where service = 'account' and method like 'deposit%')
         """;
 
     private static readonly TimeSpan Between = TimeSpan.FromMilliseconds(500);

@@ -21,7 +21,8 @@ internal sealed class AkkaShardingContender : IContender
     /// <inheritdoc/>
     public async Task<IContenderNode> StartAsync(ContenderPlace place, CancellationToken cancellation)
     {
-        var system = AkkaSettings.Start(place, "akka.cluster.sharding.state-store-mode = ddata");
+        // Durable keys would need the store that this project leaves out.
+        var system = AkkaSettings.Start(place, "akka.cluster.sharding { state-store-mode = ddata, distributed-data.durable.keys = [] }");
         return new AkkaNode(system, await RegionAsync(system, place), place, CountAsync);
     }
 

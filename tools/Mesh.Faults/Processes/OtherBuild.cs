@@ -19,7 +19,7 @@ internal static class OtherBuild
     /// <summary>An earlier release targets an earlier .NET. It is built with this checkout's SDK, and includes its own runtime.</summary>
     /// <remarks>The gateway of 0.9.0 fails on ASP.NET Core 11.</remarks>
     private const string ExtractCommit = """
-        git -C "$2" archive "$3" | tar -x
+        git -C "$2" archive "${3%%-*}" | tar -x
         cp "$2/global.json" .
         includes_runtime=true
         """;
@@ -41,7 +41,7 @@ internal static class OtherBuild
     /// <param name="commit">The full name of its commit.</param>
     /// <returns>The built program's file.</returns>
     /// <exception cref="InvalidOperationException">The build failed: the commit is not in this clone, or a package can't be reached.</exception>
-    internal static Task<string> OfCommitAsync(string commit) => PublishAsync(commit, ExtractCommit);
+    internal static Task<string> OfCommitAsync(string commit) => PublishAsync($"{commit}-self-contained", ExtractCommit);
 
     /// <summary>Builds this checkout with one more protocol version. Its nodes use that version with each other, and not with this build.</summary>
     internal static Task<string> WithNextProtocolAsync() => PublishAsync($"next-protocol-{HashProgram()}", $"{CopyCheckout}\n{RaiseProtocolVersion}");

@@ -75,7 +75,7 @@ internal static class IndexScenarios
         }
 
         context.Promise("the index is still being built after the upgrade", waits.Count > WarmUpTransfers, $"{waits.Count} further transfers");
-        context.ReportFigure("longest wait of a transfer just after the last join", waits.Take(WarmUpTransfers).DefaultIfEmpty().Max());
+        context.Promise("longest wait of a transfer just after the last join", 5, waits.Take(WarmUpTransfers).DefaultIfEmpty().Max());
         context.Promise("longest wait of a transfer during the index build", 2, waits.Skip(WarmUpTransfers).DefaultIfEmpty().Max());
     }
 

@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
+using System.Diagnostics.Metrics;
 using Mesh.Background;
+using Mesh.Hosting;
 using Mesh.Keys;
 using Mesh.Primitives;
 using Microsoft.Extensions.DependencyInjection;
@@ -93,6 +95,10 @@ internal sealed class ClusterNodes(NodeFactory factory, ClusterWaits waits, Mesh
         foreach (var killed in _killed)
         {
             await killed.CloseExternalStoreAsync().ConfigureAwait(false);
+
+            // The host of a killed node is never disposed of, and these two would keep the whole cluster in memory.
+            killed.Services.GetRequiredService<ResolveCacheRelease>().Release();
+            killed.Services.GetRequiredService<IMeterFactory>().Dispose();
         }
     }
 

@@ -33,6 +33,7 @@ internal static class ActorSystemHosting
         }
 
         services.AddSingleton<ActorSystemSettings>();
+        services.AddSingleton<ResolveCacheRelease>();
         services.AddSingleton(new TellGate { IsUsed = builder.Typed.Any(service => service.RequestTypes.Contains(typeof(IActors))) });
         services.AddSingleton(provider => new AllowedMessages(builder.MessageTypes, provider.GetRequiredService<ILoggerFactory>().CreateLogger("Mesh")));
         services.AddHostedService(_ => new AkkaHostCheck(services));
@@ -80,6 +81,7 @@ internal static class ActorSystemHosting
                 provider.GetRequiredService<ActorSystemSettings>().Build(), HoconAddMode.Prepend);
             var system = (ExtendedActorSystem)create(provider);
             actorRefs?.System = system;
+            provider.GetRequiredService<ResolveCacheRelease>().System = system;
             if (isReplica)
             {
                 new SingletonRefusal(provider.GetRequiredService<MeshRuntime>().End).AddTo(system.ActorPipelineResolver);

@@ -1,3 +1,6 @@
+using Akka.Actor;
+using Mesh.Tests.Support;
+using Microsoft.Extensions.DependencyInjection;
 using Xunit.Abstractions;
 
 namespace Mesh.TestKit.Tests;
@@ -16,6 +19,23 @@ public sealed class ClusterTests(ITestOutputHelper output)
         Assert.Equal([1, 2, 2], clusters.Select(cluster => cluster.Nodes.Count));
         Assert.All(await Task.WhenAll(clusters.Select(cluster => TestServices.SendAsync(cluster, "counter"))), count => Assert.Equal("1", count));
         await Task.WhenAll(clusters.Select(cluster => cluster.DisposeAsync().AsTask()));
+    }
+
+    /// <summary>Through that cache, the threads of the pool would keep each node in memory.</summary>
+    [Fact]
+    public async Task Dispose_StoppedAndKilledNodes_ReleasesAkkasCacheOfResolvedActors()
+    {
+        var cluster = await _test.StartAsync(2);
+        var systems = cluster.Nodes.Select(node => (ExtendedActorSystem)node.Services.GetRequiredService<ActorSystem>()).ToArray();
+        await cluster.KillNode("node1");
+        Assert.DoesNotContain(systems, IsReleased);
+
+        await cluster.DisposeAsync();
+
+        await Eventually.Async(() => systems.All(IsReleased), () => string.Join(", ", systems.Select(IsReleased)), TimeSpan.FromMinutes(1));
+
+        static bool IsReleased(ExtendedActorSystem system) =>
+            Record.Exception(() => system.Provider.ResolveActorRef($"{system.Provider.DefaultAddress}/user")) is ObjectDisposedException;
     }
 
     [Fact]

@@ -21,7 +21,7 @@ public sealed class ClusterTests(ITestOutputHelper output)
         await Task.WhenAll(clusters.Select(cluster => cluster.DisposeAsync().AsTask()));
     }
 
-    /// <summary>Through that cache, the threads of the pool would keep each node in memory.</summary>
+    /// <summary>Akka.Remote has a cache for each thread, which would keep a disposed node in memory.</summary>
     [Fact]
     public async Task Dispose_StoppedAndKilledNodes_ReleasesAkkasCacheOfResolvedActors()
     {

@@ -17,8 +17,10 @@ internal sealed class BatchWorker(Thread thread)
     private Place _seenSoon;
     private int _checks;
 
-    /// <summary>The monitor of the node whose batch this thread ran last.</summary>
-    public BlockedBatchMonitor? Monitor { get; set; }
+    /// <summary>
+    /// Identifies the monitor of the node whose batch this thread ran last. A reference to the monitor would keep a stopped node in memory.
+    /// </summary>
+    public object? MonitorId { get; set; }
 
     /// <summary>This thread's turn to read a connection; null if the thread is not processing a read.</summary>
     public IReadingTurn? Reading

@@ -26,6 +26,7 @@ internal sealed class BlockedBatchMonitor(TimeProvider clock)
     [ThreadStatic]
     private static BatchWorker? _ofThisThread;
 
+    private readonly object _id = new();
     private ImmutableArray<BatchWorker> _workers = [];
     private int _checking; // 1 during CheckAll, so that only one thread checks at a time
     private int _watching; // 1 while the watch loop runs
@@ -52,9 +53,9 @@ internal sealed class BlockedBatchMonitor(TimeProvider clock)
     public BatchWorker Begin(ReadBatch batch)
     {
         var worker = WorkerOfThisThread();
-        if (worker.Monitor != this)
+        if (worker.MonitorId != _id)
         {
-            worker.Monitor = this; // several nodes in one process share their threads
+            worker.MonitorId = _id; // several nodes in one process share their threads
             ImmutableInterlocked.Update(ref _workers, static (all, one) => all.Contains(one) ? all : all.Add(one), worker);
         }
 
@@ -93,7 +94,7 @@ internal sealed class BlockedBatchMonitor(TimeProvider clock)
         foreach (var worker in _workers)
         {
             // A thread that works for another node of the process must not keep the monitor of a stopped node running.
-            if (worker.Monitor == this)
+            if (worker.MonitorId == _id)
             {
                 begun += worker.Begun;
                 isAnyRunning |= worker.Batch is not null;
@@ -113,7 +114,7 @@ internal sealed class BlockedBatchMonitor(TimeProvider clock)
             {
                 ImmutableInterlocked.Update(ref _workers, static (all, one) => all.Remove(one), worker);
             }
-            else if (worker.Monitor == this && worker.ChecksWithoutProgress() is StalledAfter && worker.Batch is { } batch)
+            else if (worker.MonitorId == _id && worker.ChecksWithoutProgress() is StalledAfter && worker.Batch is { } batch)
             {
                 Help(batch);
             }
@@ -128,7 +129,7 @@ internal sealed class BlockedBatchMonitor(TimeProvider clock)
     {
         foreach (var worker in _workers)
         {
-            if (worker.Monitor == this && worker.IsStillThere() && worker.Batch is { } batch)
+            if (worker.MonitorId == _id && worker.IsStillThere() && worker.Batch is { } batch)
             {
                 batch.NoteSlow();
                 worker.Reading?.PassOn();

@@ -1,4 +1,5 @@
 using System.IO.Pipelines;
+using System.Runtime.CompilerServices;
 using Mesh.Transport;
 using Microsoft.Extensions.Time.Testing;
 
@@ -38,6 +39,27 @@ public sealed class ReadBatchTests
         batch.Execute();
 
         Assert.Equal(3, ran.Count);
+    }
+
+    [Fact]
+    public void Execute_NodeIsGone_ThreadDoesNotKeepItsMonitor()
+    {
+        var monitor = RunBatchOfOtherNode();
+
+        GC.Collect();
+
+        Assert.False(monitor.IsAlive);
+
+        [MethodImpl(MethodImplOptions.NoInlining)]
+        static WeakReference RunBatchOfOtherNode()
+        {
+            var monitor = new BlockedBatchMonitor(new FakeTimeProvider());
+            var batch = new TestBatch(monitor, _ => { });
+            batch.Add(0);
+            batch.Execute();
+            Assert.True(batch.IsAllTaken);
+            return new WeakReference(monitor);
+        }
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using Akka.Actor;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
@@ -36,6 +37,20 @@ public sealed class ClusterTests(ITestOutputHelper output)
 
         static bool IsReleased(ExtendedActorSystem system) =>
             Record.Exception(() => system.Provider.ResolveActorRef($"{system.Provider.DefaultAddress}/user")) is ObjectDisposedException;
+    }
+
+    /// <summary>.NET keeps each meter, and so its node, in a static list until the meter is disposed of.</summary>
+    [Fact]
+    public async Task Dispose_KilledNode_DisposesOfItsMeters()
+    {
+        var cluster = await _test.StartAsync(2);
+        var meters = cluster.Nodes[0].Services.GetRequiredService<IMeterFactory>();
+        await cluster.KillNode(cluster.Nodes[0].Name);
+        Assert.NotNull(meters.Create("before"));
+
+        await cluster.DisposeAsync();
+
+        Assert.Throws<ObjectDisposedException>(() => meters.Create("after"));
     }
 
     [Fact]

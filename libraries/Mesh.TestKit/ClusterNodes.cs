@@ -1,7 +1,5 @@
 using System.Collections.Immutable;
-using System.Diagnostics.Metrics;
 using Mesh.Background;
-using Mesh.Hosting;
 using Mesh.Keys;
 using Mesh.Primitives;
 using Microsoft.Extensions.DependencyInjection;
@@ -94,11 +92,7 @@ internal sealed class ClusterNodes(NodeFactory factory, ClusterWaits waits, Mesh
         await StopHostsAsync([.. All, .. _client is { } client ? [client] : Array.Empty<MeshTestNode>()]).ConfigureAwait(false);
         foreach (var killed in _killed)
         {
-            await killed.CloseExternalStoreAsync().ConfigureAwait(false);
-
-            // The host of a killed node is never disposed of, and these two would keep the whole cluster in memory.
-            killed.Services.GetRequiredService<ResolveCacheRelease>().Release();
-            killed.Services.GetRequiredService<IMeterFactory>().Dispose();
+            await killed.ReleaseAfterKillAsync().ConfigureAwait(false);
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using Mesh.Background;
 using Mesh.Hosting;
 using Mesh.Keys;
@@ -89,9 +90,21 @@ public sealed class MeshTestNode
         _authority = Services.GetRequiredService<IStateAuthority>() as CheckingAuthority;
     }
 
-    /// <summary>Closes the database of a killed node, so that the next cluster on that database does not find the node.</summary>
-    internal ValueTask CloseExternalStoreAsync() =>
-        _connection is { Provider.CompletesSynchronously: false } connection ? connection.DisposeAsync() : default;
+    /// <summary>Releases what would outlive the cluster, because the host of a killed node is never disposed of.</summary>
+    internal async Task ReleaseAfterKillAsync()
+    {
+        if (_connection is { Provider.CompletesSynchronously: false } connection)
+        {
+            await connection.DisposeAsync().ConfigureAwait(false); // the next cluster on that database must not find the node
+        }
+
+        // Akka.Remote's cache and the meters would keep the whole cluster in memory.
+        Services.GetRequiredService<ResolveCacheRelease>().Release();
+        if (!_parts.HasMetersOfTest)
+        {
+            Services.GetRequiredService<IMeterFactory>().Dispose();
+        }
+    }
 
     /// <summary>Ends the node as SIGKILL does: none of its code runs any more, and other nodes get no notice.</summary>
     internal void Kill()
@@ -109,9 +122,11 @@ public sealed class MeshTestNode
     {
         if (Interlocked.Exchange(ref _hasEnded, 1) == 0)
         {
+            var cache = Services.GetRequiredService<ResolveCacheRelease>();
             await _host.StopAsync().ConfigureAwait(false);
             _host.Dispose();
             Disconnect();
+            cache.Release(); // an actor system that has not terminated by now has no threads left to do so
         }
     }
 

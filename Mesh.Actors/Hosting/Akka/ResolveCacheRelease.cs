@@ -22,7 +22,7 @@ internal sealed class ResolveCacheRelease : IDisposable
     /// <summary>Disposes of the cache. The actor system cannot resolve a path afterward.</summary>
     public void Release()
     {
-        if (Cache is not null && System!.TryGetExtension(Cache.DeclaringType, out var extension))
+        if (Cache is not null && System is not null && System.TryGetExtension(Cache.DeclaringType, out var extension))
         {
             (Cache.GetValue(extension) as IDisposable)?.Dispose();
         }

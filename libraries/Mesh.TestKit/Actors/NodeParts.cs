@@ -44,6 +44,9 @@ internal sealed class NodeParts : IDisposable
     /// <summary>For services: the test's clock.</summary>
     public required TimeProvider ServiceTime { get; init; }
 
+    /// <summary>Whether the test has registered its own instance of the meter factory, which the node must not dispose of.</summary>
+    public bool HasMetersOfTest { get; set; }
+
     /// <summary>The settings by which Akka uses these parts.</summary>
     public string Hocon => $$"""
         akka {

@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using Akka.Configuration;
 using Mesh.Hosting;
 using Mesh.Keys;
@@ -27,6 +28,7 @@ internal static class NodeHost
         builder.Services.AddSingleton<IHostLifetime, TestLifetime>();
         builder.Services.AddSingleton(parts.ServiceTime);
         services?.Invoke(builder.Services);
+        parts.HasMetersOfTest = builder.Services.Any(service => service.ImplementationInstance is IMeterFactory);
         builder.Services.AddSingleton(new NodeSubstitutes(
             parts.ClusterTime,
             parts.RequestTime,

@@ -1,6 +1,5 @@
 using System.Diagnostics.Metrics;
 using Akka.Actor;
-using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Xunit.Abstractions;
 
@@ -33,7 +32,7 @@ public sealed class ClusterTests(ITestOutputHelper output)
 
         await cluster.DisposeAsync();
 
-        await Eventually.Async(() => systems.All(IsReleased), () => string.Join(", ", systems.Select(IsReleased)), TimeSpan.FromMinutes(1));
+        Assert.All(systems, system => Assert.True(IsReleased(system)));
 
         static bool IsReleased(ExtendedActorSystem system) =>
             Record.Exception(() => system.Provider.ResolveActorRef($"{system.Provider.DefaultAddress}/user")) is ObjectDisposedException;
@@ -51,6 +50,20 @@ public sealed class ClusterTests(ITestOutputHelper output)
         await cluster.DisposeAsync();
 
         Assert.Throws<ObjectDisposedException>(() => meters.Create("after"));
+    }
+
+    [Fact]
+    public async Task Dispose_KilledNodeWithMeterFactoryOfTest_LeavesTheFactory()
+    {
+        await using var own = new ServiceCollection().AddMetrics().BuildServiceProvider();
+        var meters = own.GetRequiredService<IMeterFactory>();
+        var cluster = await MeshTestCluster.StartAsync(
+            2, _test.Clock, mesh => mesh.AddService<Counter>("counter"), new() { Services = services => services.AddSingleton(meters) });
+        await cluster.KillNode("node1");
+
+        await cluster.DisposeAsync();
+
+        Assert.NotNull(meters.Create("after"));
     }
 
     [Fact]
